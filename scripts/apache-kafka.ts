@@ -9,7 +9,7 @@ import {
   startApacheKafka,
   type Tool,
   tools,
-} from '../test/support/apache-kafka/apache-kafka.js'
+} from '../test/support/apache-kafka/apache-kafka.ts'
 
 async function start([directory, ...rest]: string[]): Promise<void> {
   if (directory === undefined) return usage()

@@ -1,6 +1,6 @@
 // `npm run commands`: regenerates the tables of docs/reference/cli.md.
 import { readFileSync, writeFileSync } from 'node:fs'
-import { withCommandTables } from './docs/commands.js'
+import { withCommandTables } from './docs/commands.ts'
 
 const PAGE = 'docs/reference/cli.md'
 

@@ -4,8 +4,8 @@
 import {
   installApacheKafka,
   missingForApacheKafka,
-} from '../test/support/apache-kafka/apache-kafka.js'
-import { releaseDifferences } from '../test/support/apache-kafka/release-differences.js'
+} from '../test/support/apache-kafka/apache-kafka.ts'
+import { releaseDifferences } from '../test/support/apache-kafka/release-differences.ts'
 
 const [release = '', ...rest] = process.argv.slice(2)
 if (!/^\d+\.\d+\.\d+$/.test(release) || rest.length > 0) {

@@ -1,7 +1,7 @@
 // npm run protocol: regenerates docs/protocol.
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { protocolPages } from './docs/protocol-pages/pages.js'
+import { protocolPages } from './docs/protocol-pages/pages.ts'
 
 const folder = 'docs/protocol'
 const pages = await protocolPages()

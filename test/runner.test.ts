@@ -4,7 +4,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { basename, dirname } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import t, { type Test } from 'tap'
-import { skipUnlessLinux } from './support/platform.js'
+import { skipUnlessLinux } from './support/platform.ts'
 
 type Counts = Record<'passed' | 'failed' | 'skipped' | 'todo', number>
 

@@ -1,13 +1,13 @@
 import { once } from 'node:events'
 import { text } from 'node:stream/consumers'
-import { spawnTool } from '../../test/support/apache-kafka/apache-kafka.js'
-import { killOnExit } from '../support/children.js'
-import { load } from '../support/load/load.js'
-import { RECORD_BYTES, type Throughput } from '../support/load/loads.js'
-import { createTopic, deleteTopic } from '../support/load/requests.js'
-import { firstPartitions, trackEndOffsets } from '../support/load/verify.js'
-import type { Workload } from '../support/workloads.js'
-import { measured } from './traffic.js'
+import { spawnTool } from '../../test/support/apache-kafka/apache-kafka.ts'
+import { killOnExit } from '../support/children.ts'
+import { load } from '../support/load/load.ts'
+import { RECORD_BYTES, type Throughput } from '../support/load/loads.ts'
+import { createTopic, deleteTopic } from '../support/load/requests.ts'
+import { firstPartitions, trackEndOffsets } from '../support/load/verify.ts'
+import type { Workload } from '../support/workloads.ts'
+import { measured } from './traffic.ts'
 
 const PARTITIONS = 4
 const KAFKAJS_RECORDS = 200_000

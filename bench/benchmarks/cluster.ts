@@ -1,16 +1,16 @@
 import { join } from 'node:path'
-import type { Benchmark, BenchmarkOptions } from '../support/benchmark.js'
-import { type Cluster, NODE_IDS } from '../support/clusters.js'
-import { load } from '../support/load/load.js'
-import type { Throughput } from '../support/load/loads.js'
+import type { Benchmark, BenchmarkOptions } from '../support/benchmark.ts'
+import { type Cluster, NODE_IDS } from '../support/clusters.ts'
+import { load } from '../support/load/load.ts'
+import type { Throughput } from '../support/load/loads.ts'
 import {
   activeController,
   createTopic,
   deleteTopic,
   isAcknowledged,
   partitionOf,
-} from '../support/load/requests.js'
-import { cpuSeconds, residentBytes } from '../support/process-stats.js'
+} from '../support/load/requests.ts'
+import { cpuSeconds, residentBytes } from '../support/process-stats.ts'
 
 const REPLICAS = NODE_IDS.length
 const SESSION_TIMEOUT_MS = 3000

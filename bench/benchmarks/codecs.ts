@@ -1,13 +1,13 @@
 import { join } from 'node:path'
-import { COMPRESSION_NAMES, CompressionType } from '../../src/protocol/records/index.js'
-import { startBareServer } from '../support/baselines/start.js'
-import type { Benchmark, BenchmarkOptions } from '../support/benchmark.js'
-import type { Contender } from '../support/brokers.js'
-import { load } from '../support/load/load.js'
-import { createTopic, deleteTopic } from '../support/load/requests.js'
-import type { Figures } from '../support/report.js'
-import { runRounds } from '../support/rounds.js'
-import { measured } from './traffic.js'
+import { COMPRESSION_NAMES, CompressionType } from '../../src/protocol/records/index.ts'
+import { startBareServer } from '../support/baselines/start.ts'
+import type { Benchmark, BenchmarkOptions } from '../support/benchmark.ts'
+import type { Contender } from '../support/brokers.ts'
+import { load } from '../support/load/load.ts'
+import { createTopic, deleteTopic } from '../support/load/requests.ts'
+import type { Figures } from '../support/report.ts'
+import { runRounds } from '../support/rounds.ts'
+import { measured } from './traffic.ts'
 
 /** Uncompressed size of a batch's records. */
 const BATCH_BYTES = [

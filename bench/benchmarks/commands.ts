@@ -1,9 +1,9 @@
 import { execFile } from 'node:child_process'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
-import type { Benchmark } from '../support/benchmark.js'
-import { ENVIRONMENT } from '../support/brokers.js'
-import { runRounds } from '../support/rounds.js'
+import type { Benchmark } from '../support/benchmark.ts'
+import { ENVIRONMENT } from '../support/brokers.ts'
+import { runRounds } from '../support/rounds.ts'
 
 export const EMPTY_PROGRAM = 'empty Node program'
 

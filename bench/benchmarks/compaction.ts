@@ -1,13 +1,13 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import type { Benchmark } from '../support/benchmark.js'
-import type { Contender } from '../support/brokers.js'
-import { load } from '../support/load/load.js'
-import { configureTopic, createTopic, deleteTopic } from '../support/load/requests.js'
-import { SteadyProducer } from '../support/load/steady-producer.js'
-import { cpuSeconds, residentBytes } from '../support/process-stats.js'
-import type { Figures } from '../support/report.js'
-import { runBrokerRounds } from '../support/rounds.js'
+import type { Benchmark } from '../support/benchmark.ts'
+import type { Contender } from '../support/brokers.ts'
+import { load } from '../support/load/load.ts'
+import { configureTopic, createTopic, deleteTopic } from '../support/load/requests.ts'
+import { SteadyProducer } from '../support/load/steady-producer.ts'
+import { cpuSeconds, residentBytes } from '../support/process-stats.ts'
+import type { Figures } from '../support/report.ts'
+import { runBrokerRounds } from '../support/rounds.ts'
 
 const BYTES = 1e9
 const KEYS = 1_000_000

@@ -1,11 +1,11 @@
 import { join } from 'node:path'
-import { freePort } from '../../test/support/ports.js'
-import type { Benchmark } from '../support/benchmark.js'
-import { type Contender, samsaWith } from '../support/brokers.js'
-import { load } from '../support/load/load.js'
-import { createTopic, deleteTopic } from '../support/load/requests.js'
-import { runRounds } from '../support/rounds.js'
-import { measured } from './traffic.js'
+import { freePort } from '../../test/support/ports.ts'
+import type { Benchmark } from '../support/benchmark.ts'
+import { type Contender, samsaWith } from '../support/brokers.ts'
+import { load } from '../support/load/load.ts'
+import { createTopic, deleteTopic } from '../support/load/requests.ts'
+import { runRounds } from '../support/rounds.ts'
+import { measured } from './traffic.ts'
 
 const TOPIC = 'produced'
 const WAIT_MS = 10_000

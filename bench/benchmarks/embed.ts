@@ -1,10 +1,10 @@
 import { setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'
-import { startBroker, startCluster } from '../../src/index.js'
-import type { Benchmark } from '../support/benchmark.js'
-import { RawConnection } from '../support/load/raw-connection.js'
-import { createTopic, endOfFetched, fetchFrame, produceFrame } from '../support/load/requests.js'
-import { median } from '../support/report.js'
+import { startBroker, startCluster } from '../../src/index.ts'
+import type { Benchmark } from '../support/benchmark.ts'
+import { RawConnection } from '../support/load/raw-connection.ts'
+import { createTopic, endOfFetched, fetchFrame, produceFrame } from '../support/load/requests.ts'
+import { median } from '../support/report.ts'
 
 const CYCLES = 200
 /** The first cycles are slower and grow the heap, because V8 is still compiling. */

@@ -2,9 +2,9 @@ import { execFile } from 'node:child_process'
 import { mkdtempSync } from 'node:fs'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
-import type { Benchmark } from '../support/benchmark.js'
-import { ENVIRONMENT } from '../support/brokers.js'
-import { runRounds } from '../support/rounds.js'
+import type { Benchmark } from '../support/benchmark.ts'
+import { ENVIRONMENT } from '../support/brokers.ts'
+import { runRounds } from '../support/rounds.ts'
 
 /** Compares the whole run of `samsa exec -- true` with the start that the benchmark `start` measures. */
 export const wrappedCommand: Benchmark = async (options) => {

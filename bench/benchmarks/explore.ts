@@ -1,8 +1,8 @@
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
-import type * as Samsa from '../../src/index.js'
-import { caseNamed, optionsOf } from '../../test/support/explore-cases.js'
-import type { Benchmark } from '../support/benchmark.js'
+import type * as Samsa from '../../src/index.ts'
+import { caseNamed, optionsOf } from '../../test/support/explore-cases.ts'
+import type { Benchmark } from '../support/benchmark.ts'
 
 /** Measures `samsa explore --quick` on a correct kafkajs service. It mostly waits, so it has no warm-up. */
 export const shortSearch: Benchmark = async ({ builds, rounds, report, amount }) => {

@@ -2,10 +2,10 @@ import { execFile } from 'node:child_process'
 import { cpSync, readFileSync, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { promisify } from 'node:util'
-import type { Benchmark } from '../support/benchmark.js'
-import { ENVIRONMENT } from '../support/brokers.js'
-import type { Figures } from '../support/report.js'
-import { runRounds } from '../support/rounds.js'
+import type { Benchmark } from '../support/benchmark.ts'
+import { ENVIRONMENT } from '../support/brokers.ts'
+import type { Figures } from '../support/report.ts'
+import { runRounds } from '../support/rounds.ts'
 
 /** Returns the source of a function that loads samsa, starts a broker and produces a record. */
 const measurement = (load: string): string => `async () => {

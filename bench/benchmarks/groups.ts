@@ -1,12 +1,12 @@
 import { join } from 'node:path'
-import type { Benchmark, BenchmarkOptions } from '../support/benchmark.js'
-import { APACHE_KAFKA, type Contender } from '../support/brokers.js'
-import type { GroupCosts } from '../support/load/group-load.js'
-import { load } from '../support/load/load.js'
-import { createTopic, deleteTopic } from '../support/load/requests.js'
-import { residentBytes } from '../support/process-stats.js'
-import type { Figures } from '../support/report.js'
-import { runRounds } from '../support/rounds.js'
+import type { Benchmark, BenchmarkOptions } from '../support/benchmark.ts'
+import { APACHE_KAFKA, type Contender } from '../support/brokers.ts'
+import type { GroupCosts } from '../support/load/group-load.ts'
+import { load } from '../support/load/load.ts'
+import { createTopic, deleteTopic } from '../support/load/requests.ts'
+import { residentBytes } from '../support/process-stats.ts'
+import type { Figures } from '../support/report.ts'
+import { runRounds } from '../support/rounds.ts'
 
 const GROUPS = 1000
 const MEMBERS = 3

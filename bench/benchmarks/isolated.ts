@@ -2,11 +2,11 @@ import { execFile } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { delimiter, join } from 'node:path'
 import { promisify } from 'node:util'
-import type { Benchmark } from '../support/benchmark.js'
-import { ENVIRONMENT } from '../support/brokers.js'
-import { median } from '../support/report.js'
-import { runRounds } from '../support/rounds.js'
-import { compileGo, pathWith } from './test.js'
+import type { Benchmark } from '../support/benchmark.ts'
+import { ENVIRONMENT } from '../support/brokers.ts'
+import { median } from '../support/report.ts'
+import { runRounds } from '../support/rounds.ts'
+import { compileGo, pathWith } from './test.ts'
 
 const run = promisify(execFile)
 const BROKERS = 50

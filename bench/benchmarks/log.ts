@@ -1,10 +1,10 @@
 import { join } from 'node:path'
-import type { Benchmark } from '../support/benchmark.js'
-import { load } from '../support/load/load.js'
-import { RECORDS_PER_BATCH, type Throughput } from '../support/load/loads.js'
-import { BATCHES_PER_SECOND } from '../support/load/logs.js'
-import { createTopic, offsetAt } from '../support/load/requests.js'
-import { residentBytes } from '../support/process-stats.js'
+import type { Benchmark } from '../support/benchmark.ts'
+import { load } from '../support/load/load.ts'
+import { RECORDS_PER_BATCH, type Throughput } from '../support/load/loads.ts'
+import { BATCHES_PER_SECOND } from '../support/load/logs.ts'
+import { createTopic, offsetAt } from '../support/load/requests.ts'
+import { residentBytes } from '../support/process-stats.ts'
 
 const TOPIC = 'large'
 const GIGABYTE = 1e9

@@ -1,10 +1,10 @@
 import { rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
-import { startProbedBareServer } from '../support/baselines/start.js'
-import type { Benchmark, BenchmarkOptions } from '../support/benchmark.js'
-import { Connection } from '../support/load/connection.js'
-import { load } from '../support/load/load.js'
+import { startProbedBareServer } from '../support/baselines/start.ts'
+import type { Benchmark, BenchmarkOptions } from '../support/benchmark.ts'
+import { Connection } from '../support/load/connection.ts'
+import { load } from '../support/load/load.ts'
 import {
   configureTopic,
   createTopic,
@@ -15,11 +15,11 @@ import {
   listEndOffsets,
   offsetAt,
   produceToAll,
-} from '../support/load/requests.js'
-import { type LongestPause, longestPauseOf } from '../support/longest-pause.js'
-import { RegistryBroker } from '../support/registry-broker.js'
-import type { Report } from '../support/report.js'
-import { untilCompacted } from './compaction.js'
+} from '../support/load/requests.ts'
+import { type LongestPause, longestPauseOf } from '../support/longest-pause.ts'
+import { RegistryBroker } from '../support/registry-broker.ts'
+import type { Report } from '../support/report.ts'
+import { untilCompacted } from './compaction.ts'
 
 const SEGMENT_BYTES = 10e6
 const SETTINGS = {
@@ -40,11 +40,13 @@ function reportPause(report: Report, name: string, { pauseMs, ownMs }: LongestPa
 /** Runs workloads one by one and reports the longest event-loop pause of each. */
 class Steps {
   #broker: RegistryBroker | undefined
+  private readonly directory: string
+  private readonly report: Report
 
-  constructor(
-    private readonly directory: string,
-    private readonly report: Report,
-  ) {}
+  constructor(directory: string, report: Report) {
+    this.directory = directory
+    this.report = report
+  }
 
   get broker(): RegistryBroker {
     return this.#broker!

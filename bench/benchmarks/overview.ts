@@ -1,11 +1,11 @@
-import { COMPRESSION_NAMES, CompressionType } from '../../src/protocol/records/index.js'
-import { load } from '../support/load/load.js'
-import type { Throughput } from '../support/load/loads.js'
-import { createTopic, deleteTopic } from '../support/load/requests.js'
-import { warmUpMemory } from '../support/warm-up-memory.js'
-import type { Workload } from '../support/workloads.js'
-import { measureClosedLoop } from './small.js'
-import { measured } from './traffic.js'
+import { COMPRESSION_NAMES, CompressionType } from '../../src/protocol/records/index.ts'
+import { load } from '../support/load/load.ts'
+import type { Throughput } from '../support/load/loads.ts'
+import { createTopic, deleteTopic } from '../support/load/requests.ts'
+import { warmUpMemory } from '../support/warm-up-memory.ts'
+import type { Workload } from '../support/workloads.ts'
+import { measureClosedLoop } from './small.ts'
+import { measured } from './traffic.ts'
 
 const PARTITIONS = 4
 const CONNECTIONS = 16

@@ -1,8 +1,8 @@
 import { join } from 'node:path'
-import type { Benchmark } from '../support/benchmark.js'
-import { load } from '../support/load/load.js'
-import { createTopic, leaderCount } from '../support/load/requests.js'
-import { openFiles, residentBytes } from '../support/process-stats.js'
+import type { Benchmark } from '../support/benchmark.ts'
+import { load } from '../support/load/load.ts'
+import { createTopic, leaderCount } from '../support/load/requests.ts'
+import { openFiles, residentBytes } from '../support/process-stats.ts'
 
 const TOPICS = 10
 const PARTITIONS = 1000

@@ -1,12 +1,12 @@
 import { join } from 'node:path'
-import { isBare, startBareServer } from '../support/baselines/start.js'
-import type { Benchmark } from '../support/benchmark.js'
-import type { Contender } from '../support/brokers.js'
-import { load } from '../support/load/load.js'
-import { createTopic, deleteTopic } from '../support/load/requests.js'
-import { runRounds } from '../support/rounds.js'
-import { warmUpMemory } from '../support/warm-up-memory.js'
-import { measured } from './traffic.js'
+import { isBare, startBareServer } from '../support/baselines/start.ts'
+import type { Benchmark } from '../support/benchmark.ts'
+import type { Contender } from '../support/brokers.ts'
+import { load } from '../support/load/load.ts'
+import { createTopic, deleteTopic } from '../support/load/requests.ts'
+import { runRounds } from '../support/rounds.ts'
+import { warmUpMemory } from '../support/warm-up-memory.ts'
+import { measured } from './traffic.ts'
 
 const PARTITIONS = 4
 

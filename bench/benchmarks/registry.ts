@@ -1,10 +1,10 @@
 import { join } from 'node:path'
-import type { Benchmark, BenchmarkOptions } from '../support/benchmark.js'
-import { cpuSeconds } from '../support/process-stats.js'
-import { RegistryBroker } from '../support/registry-broker.js'
-import { avroRecord, jsonObject, protobufMessage } from '../support/registry-schemas.js'
-import { registryStart } from '../support/registry-start.js'
-import { checkFigure } from '../support/report.js'
+import type { Benchmark, BenchmarkOptions } from '../support/benchmark.ts'
+import { cpuSeconds } from '../support/process-stats.ts'
+import { RegistryBroker } from '../support/registry-broker.ts'
+import { avroRecord, jsonObject, protobufMessage } from '../support/registry-schemas.ts'
+import { registryStart } from '../support/registry-start.ts'
+import { checkFigure } from '../support/report.ts'
 
 const REGISTRY = ['--no-console', '--schema-registry=0']
 const FORMATS = { AVRO: avroRecord, JSON: jsonObject, PROTOBUF: protobufMessage }
@@ -99,8 +99,11 @@ async function versions(broker: RegistryBroker, most: number): Promise<readonly 
 /** Runs workloads one by one and reports the longest event-loop pause of each. */
 class Steps {
   readonly lines: Line[] = []
+  broker: RegistryBroker
 
-  constructor(public broker: RegistryBroker) {}
+  constructor(broker: RegistryBroker) {
+    this.broker = broker
+  }
 
   async run(name: string, work: () => Promise<unknown>) {
     await this.broker.longestPause()

@@ -1,12 +1,12 @@
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { CreateTopicsRequest } from '../../src/protocol/schema/create-topics.js'
-import { ageMetadataLog } from '../../test/support/storage/aged-metadata-log.js'
-import type { Benchmark } from '../support/benchmark.js'
-import type { Starter } from '../support/brokers.js'
-import { call } from '../support/load/requests.js'
-import { residentBytes } from '../support/process-stats.js'
-import type { Figures } from '../support/report.js'
+import { CreateTopicsRequest } from '../../src/protocol/schema/create-topics.ts'
+import { ageMetadataLog } from '../../test/support/storage/aged-metadata-log.ts'
+import type { Benchmark } from '../support/benchmark.ts'
+import type { Starter } from '../support/brokers.ts'
+import { call } from '../support/load/requests.ts'
+import { residentBytes } from '../support/process-stats.ts'
+import type { Figures } from '../support/report.ts'
 
 /** V8 releases startup garbage after a process has been idle for 8 s. */
 const IDLE_MS = 15_000

@@ -1,13 +1,13 @@
 import { join } from 'node:path'
-import type { Benchmark, BenchmarkOptions } from '../support/benchmark.js'
-import type { Contender } from '../support/brokers.js'
-import { load } from '../support/load/load.js'
-import type { Throughput } from '../support/load/loads.js'
-import { createTopic, deleteTopic } from '../support/load/requests.js'
-import { topicsOf } from '../support/load/spread-load.js'
-import { runRounds, warmUp } from '../support/rounds.js'
-import { warmUpMemory } from '../support/warm-up-memory.js'
-import { measured } from './traffic.js'
+import type { Benchmark, BenchmarkOptions } from '../support/benchmark.ts'
+import type { Contender } from '../support/brokers.ts'
+import { load } from '../support/load/load.ts'
+import type { Throughput } from '../support/load/loads.ts'
+import { createTopic, deleteTopic } from '../support/load/requests.ts'
+import { topicsOf } from '../support/load/spread-load.ts'
+import { runRounds, warmUp } from '../support/rounds.ts'
+import { warmUpMemory } from '../support/warm-up-memory.ts'
+import { measured } from './traffic.ts'
 
 /** Allows 10 MB batches plus overhead. */
 const PROPERTIES = { 'message.max.bytes': '11000000' }

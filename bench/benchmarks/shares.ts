@@ -1,11 +1,11 @@
-import type { Benchmark } from '../support/benchmark.js'
-import type { Contender } from '../support/brokers.js'
-import { load } from '../support/load/load.js'
-import type { Throughput } from '../support/load/loads.js'
-import { createTopic, deleteTopic } from '../support/load/requests.js'
-import { cpuSeconds } from '../support/process-stats.js'
-import type { Figures } from '../support/report.js'
-import { runBrokerRounds } from '../support/rounds.js'
+import type { Benchmark } from '../support/benchmark.ts'
+import type { Contender } from '../support/brokers.ts'
+import { load } from '../support/load/load.ts'
+import type { Throughput } from '../support/load/loads.ts'
+import { createTopic, deleteTopic } from '../support/load/requests.ts'
+import { cpuSeconds } from '../support/process-stats.ts'
+import type { Figures } from '../support/report.ts'
+import { runBrokerRounds } from '../support/rounds.ts'
 
 const PROPERTIES = { 'group.share.assignment.interval.ms': '0' }
 const LOG_BYTES = 256 * 1024 * 1024

@@ -1,12 +1,12 @@
-import { isBare, startBareServer } from '../support/baselines/start.js'
-import type { Benchmark } from '../support/benchmark.js'
-import type { Contender } from '../support/brokers.js'
-import type { ClosedLoop } from '../support/load/closed-loop.js'
-import { load } from '../support/load/load.js'
-import { createTopic, deleteTopic } from '../support/load/requests.js'
-import { cpuSeconds } from '../support/process-stats.js'
-import type { Figures } from '../support/report.js'
-import { runBrokerRounds } from '../support/rounds.js'
+import { isBare, startBareServer } from '../support/baselines/start.ts'
+import type { Benchmark } from '../support/benchmark.ts'
+import type { Contender } from '../support/brokers.ts'
+import type { ClosedLoop } from '../support/load/closed-loop.ts'
+import { load } from '../support/load/load.ts'
+import { createTopic, deleteTopic } from '../support/load/requests.ts'
+import { cpuSeconds } from '../support/process-stats.ts'
+import type { Figures } from '../support/report.ts'
+import { runBrokerRounds } from '../support/rounds.ts'
 
 const PARTITIONS = 4
 const FEW = 16

@@ -1,8 +1,8 @@
 import { mkdtempSync } from 'node:fs'
 import { join } from 'node:path'
-import { startBareListener } from '../support/baselines/start.js'
-import type { Benchmark } from '../support/benchmark.js'
-import { residentBytes } from '../support/process-stats.js'
+import { startBareListener } from '../support/baselines/start.ts'
+import type { Benchmark } from '../support/benchmark.ts'
+import { residentBytes } from '../support/process-stats.ts'
 
 /** Measures the time from launch to the first response, and the memory at that moment, with an empty directory. */
 export const start: Benchmark = async (options) => {

@@ -2,11 +2,11 @@ import { execFile } from 'node:child_process'
 import { copyFileSync, existsSync, mkdtempSync, symlinkSync } from 'node:fs'
 import { delimiter, dirname, join, resolve } from 'node:path'
 import { promisify } from 'node:util'
-import type { Benchmark } from '../support/benchmark.js'
-import { type Build, ENVIRONMENT, type Starter } from '../support/brokers.js'
-import { RegistryBroker } from '../support/registry-broker.js'
-import { type Figures, median } from '../support/report.js'
-import { runRounds } from '../support/rounds.js'
+import type { Benchmark } from '../support/benchmark.ts'
+import { type Build, ENVIRONMENT, type Starter } from '../support/brokers.ts'
+import { RegistryBroker } from '../support/registry-broker.ts'
+import { type Figures, median } from '../support/report.ts'
+import { runRounds } from '../support/rounds.ts'
 
 const run = promisify(execFile)
 const TESTS = 50

@@ -1,9 +1,9 @@
-import type { Benchmark } from '../support/benchmark.js'
-import { benchmarkOf } from '../support/workloads.js'
-import { backlog } from './backlog.js'
-import { realClients } from './clients.js'
-import { fetching } from './fetch.js'
-import { overview } from './overview.js'
+import type { Benchmark } from '../support/benchmark.ts'
+import { benchmarkOf } from '../support/workloads.ts'
+import { backlog } from './backlog.ts'
+import { realClients } from './clients.ts'
+import { fetching } from './fetch.ts'
+import { overview } from './overview.ts'
 
 /** Runs four benchmarks on the same brokers, after one warm-up. */
 export const throughput: Benchmark = benchmarkOf(overview, fetching, backlog, realClients)

@@ -1,8 +1,8 @@
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { createInterface } from 'node:readline'
-import { spawnTool } from '../../test/support/apache-kafka/apache-kafka.js'
-import { killOnExit } from './children.js'
+import { spawnTool } from '../../test/support/apache-kafka/apache-kafka.ts'
+import { killOnExit } from './children.ts'
 
 /** Reads a topic from its start without a group, and returns the records per second. */
 export type BacklogReader = (port: number, topic: string, records: number) => Promise<number>

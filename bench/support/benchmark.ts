@@ -1,6 +1,6 @@
-import type { Build, Starter } from './brokers.js'
-import type { ClusterStarter } from './clusters.js'
-import type { Report } from './report.js'
+import type { Build, Starter } from './brokers.ts'
+import type { ClusterStarter } from './clusters.ts'
+import type { Report } from './report.ts'
 
 export interface BenchmarkOptions {
   /** An empty directory, deleted afterwards. */

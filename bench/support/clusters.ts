@@ -2,11 +2,11 @@ import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { launchApacheKafka } from '../../test/support/apache-kafka/apache-kafka.js'
-import { freePort } from '../../test/support/ports.js'
-import { DIST, EARLIER } from './brokers.js'
-import { killOnExit } from './children.js'
-import { respondsToMetadata } from './load/requests.js'
+import { launchApacheKafka } from '../../test/support/apache-kafka/apache-kafka.ts'
+import { freePort } from '../../test/support/ports.ts'
+import { DIST, EARLIER } from './brokers.ts'
+import { killOnExit } from './children.ts'
+import { respondsToMetadata } from './load/requests.ts'
 
 export const NODE_IDS = [1, 2, 3]
 const CLUSTER_ID = 'c2Ftc2EtdGVzdC1jbHVzdA'
@@ -48,12 +48,19 @@ const launchKafka: Launch = async (directory, port, properties) =>
 class Nodes implements Cluster {
   readonly pids = new Map<number, number>()
   readonly #processes = new Map<number, ChildProcess>()
+  readonly name: string
+  readonly ports: ReadonlyMap<number, number>
+  private readonly launch: (id: number) => Promise<ChildProcess>
 
   constructor(
-    readonly name: string,
-    readonly ports: ReadonlyMap<number, number>,
-    private readonly launch: (id: number) => Promise<ChildProcess>,
-  ) {}
+    name: string,
+    ports: ReadonlyMap<number, number>,
+    launch: (id: number) => Promise<ChildProcess>,
+  ) {
+    this.name = name
+    this.ports = ports
+    this.launch = launch
+  }
 
   async start(id: number): Promise<void> {
     const child = killOnExit(await this.launch(id))

@@ -1,9 +1,9 @@
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { installRunners } from '../benchmarks/first.js'
-import { compileJava } from '../benchmarks/isolated.js'
-import { compileGo } from '../benchmarks/test.js'
+import { installRunners } from '../benchmarks/first.ts'
+import { compileJava } from '../benchmarks/isolated.ts'
+import { compileGo } from '../benchmarks/test.ts'
 
 /** The steps that can download packages, by benchmark. */
 const DOWNLOADS: Readonly<Record<string, (directory: string) => Promise<unknown>>> = {

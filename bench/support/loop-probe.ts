@@ -1,7 +1,7 @@
 // Preloaded into a broker's process. Reports the longest event-loop pause on request.
 import { readFileSync } from 'node:fs'
 import { type PerformanceEntry, PerformanceObserver } from 'node:perf_hooks'
-import type { LongestPause } from './longest-pause.js'
+import type { LongestPause } from './longest-pause.ts'
 
 /** Sampling interval. */
 const INTERVAL_MS = 1

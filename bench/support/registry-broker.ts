@@ -4,9 +4,9 @@ import { readFileSync } from 'node:fs'
 import { Agent, request } from 'node:http'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
-import { DIST } from './brokers.js'
-import { killOnExit } from './children.js'
-import { type LongestPause, longestPauseOf, WITH_PROBE } from './longest-pause.js'
+import { DIST } from './brokers.ts'
+import { killOnExit } from './children.ts'
+import { type LongestPause, longestPauseOf, WITH_PROBE } from './longest-pause.ts'
 
 const V1 = 'application/vnd.schemaregistry.v1+json'
 
@@ -18,11 +18,13 @@ export interface HttpResponse {
 /** A samsa process, with or without a schema registry. */
 export class RegistryBroker {
   readonly #agent = new Agent({ keepAlive: true })
+  private readonly child: ChildProcess
+  readonly port: number
 
-  private constructor(
-    private readonly child: ChildProcess,
-    readonly port: number,
-  ) {}
+  private constructor(child: ChildProcess, port: number) {
+    this.child = child
+    this.port = port
+  }
 
   /**
    * @param options passed to `samsa start`

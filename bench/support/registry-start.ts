@@ -1,10 +1,10 @@
 import { mkdtempSync, readdirSync, readFileSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import type { BenchmarkOptions } from './benchmark.js'
-import { DIST, EARLIER } from './brokers.js'
-import { residentBytes } from './process-stats.js'
-import { RegistryBroker } from './registry-broker.js'
+import type { BenchmarkOptions } from './benchmark.ts'
+import { DIST, EARLIER } from './brokers.ts'
+import { residentBytes } from './process-stats.ts'
+import { RegistryBroker } from './registry-broker.ts'
 
 const ROUNDS = 9
 const IDLE_MS = 500

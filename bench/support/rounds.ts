@@ -1,7 +1,7 @@
 import { join } from 'node:path'
-import type { BenchmarkOptions } from './benchmark.js'
-import { APACHE_KAFKA, type Contender, type Properties } from './brokers.js'
-import type { Figures } from './report.js'
+import type { BenchmarkOptions } from './benchmark.ts'
+import { APACHE_KAFKA, type Contender, type Properties } from './brokers.ts'
+import type { Figures } from './report.ts'
 
 /** On two cores, Apache Kafka speeds up during its first minute under load, and rounds include idle time. */
 const JAVA_WARM_UP_MS = 120_000

@@ -1,8 +1,8 @@
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { text } from 'node:stream/consumers'
-import { ENVIRONMENT } from './brokers.js'
-import { killOnExit } from './children.js'
+import { ENVIRONMENT } from './brokers.ts'
+import { killOnExit } from './children.ts'
 
 /** Returns the duration in seconds. */
 export async function time(work: () => Promise<unknown>): Promise<number> {

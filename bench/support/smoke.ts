@@ -1,10 +1,10 @@
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import type { Benchmark } from './benchmark.js'
-import { buildsOf, startersOf } from './brokers.js'
-import { clusterStarters } from './clusters.js'
-import { Report } from './report.js'
+import type { Benchmark } from './benchmark.ts'
+import { buildsOf, startersOf } from './brokers.ts'
+import { clusterStarters } from './clusters.ts'
+import { Report } from './report.ts'
 
 /** Far longer than any benchmark takes on a slow machine. */
 const SMOKE_TIMEOUT_MS = 120_000

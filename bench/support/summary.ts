@@ -1,16 +1,16 @@
 import { spawnSync } from 'node:child_process'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { cpus, loadavg, totalmem, type } from 'node:os'
-import { EMPTY_PROGRAM } from '../benchmarks/commands.js'
-import { APACHE_KAFKA } from './brokers.js'
-import { congestionControl } from './pacing.js'
+import { EMPTY_PROGRAM } from '../benchmarks/commands.ts'
+import { APACHE_KAFKA } from './brokers.ts'
+import { congestionControl } from './pacing.ts'
 import {
   type PageBenchmark,
   PERFORMANCE_PAGE,
   replaceTables,
   updateObstacle,
-} from './performance-page.js'
-import type { TableOptions } from './report.js'
+} from './performance-page.ts'
+import type { TableOptions } from './report.ts'
 
 /** The parts of each table that the performance page shows. */
 export const SUMMARY: Readonly<Record<string, TableOptions>> = {

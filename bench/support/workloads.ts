@@ -1,8 +1,8 @@
 import { join } from 'node:path'
-import type { Benchmark, BenchmarkOptions } from './benchmark.js'
-import { type Contender, EXECUTABLE } from './brokers.js'
-import type { Figures } from './report.js'
-import { runRounds } from './rounds.js'
+import type { Benchmark, BenchmarkOptions } from './benchmark.ts'
+import { type Contender, EXECUTABLE } from './brokers.ts'
+import type { Figures } from './report.ts'
+import { runRounds } from './rounds.ts'
 
 interface PreparedWorkload {
   /** A bare server that runs only this workload. */

@@ -8,9 +8,9 @@ import {
   type CommandSyntax,
   type OptionSyntax,
   optionHelp,
-} from '../../src/tools/cli/parsing/parser.js'
-import { COMMAND_NAMES, loadDefinition } from '../../src/tools/cli/program.js'
-import { groupBy } from '../../src/util/group-by.js'
+} from '../../src/tools/cli/parsing/parser.ts'
+import { COMMAND_NAMES, loadDefinition } from '../../src/tools/cli/program.ts'
+import { groupBy } from '../../src/util/group-by.ts'
 
 const SECTION = /^(<!-- begin (commands|common options): (.+) -->\n)[\s\S]*?^(<!-- end -->)$/gm
 /** Quoted text, an option, or a word with a character that Markdown or a reader could misread. */

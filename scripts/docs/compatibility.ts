@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs'
-import { startBroker } from '../../src/index.js'
-import { ApiKey, apiName } from '../../src/protocol/api-keys.js'
-import { readAdvertised } from '../../test/support/requests/advertised.js'
-import { WireClient } from '../../test/support/wire-client.js'
-import { kafkaSuiteSection } from './kafka-suite.js'
+import { startBroker } from '../../src/index.ts'
+import { ApiKey, apiName } from '../../src/protocol/api-keys.ts'
+import { readAdvertised } from '../../test/support/requests/advertised.ts'
+import { WireClient } from '../../test/support/wire-client.ts'
+import { kafkaSuiteSection } from './kafka-suite.ts'
 
 interface Client {
   readonly name: string

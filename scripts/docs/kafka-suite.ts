@@ -7,7 +7,7 @@ import {
   readResults,
   reasonFor,
   SUITE,
-} from '../../test/compat/kafka-suite/results.js'
+} from '../../test/compat/kafka-suite/results.ts'
 
 const FAILURE_LABELS: readonly (readonly [Reason['kind'], string])[] = [
   ['internals', "needs objects or JMX metrics inside Kafka's broker"],

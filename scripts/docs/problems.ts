@@ -1,11 +1,11 @@
 // Generates docs/troubleshooting/problems.md from the rules of the diagnosis.
-import { CLIENT_SETTINGS } from '../../src/tools/diagnostics/diagnosis/rules/remedies/client-settings.js'
+import { CLIENT_SETTINGS } from '../../src/tools/diagnostics/diagnosis/rules/remedies/client-settings.ts'
 import {
   type RemedyFacts,
   writeRemedy,
-} from '../../src/tools/diagnostics/diagnosis/rules/remedies/remedy.js'
-import type { Rule } from '../../src/tools/diagnostics/diagnosis/rules/rule.js'
-import { RULES } from '../../src/tools/diagnostics/diagnosis/rules/rules.js'
+} from '../../src/tools/diagnostics/diagnosis/rules/remedies/remedy.ts'
+import type { Rule } from '../../src/tools/diagnostics/diagnosis/rules/rule.ts'
+import { RULES } from '../../src/tools/diagnostics/diagnosis/rules/rules.ts'
 
 const HEAD = `# Problems and notes
 

@@ -1,21 +1,21 @@
-import { coordinatorConfigs } from '../../src/metadata/config/broker/coordinator.js'
-import { logConfigs } from '../../src/metadata/config/broker/log.js'
-import { networkConfigs } from '../../src/metadata/config/broker/network.js'
-import { quorumConfigs } from '../../src/metadata/config/broker/quorum.js'
-import { remoteStorageConfigs } from '../../src/metadata/config/broker/remote-storage.js'
-import { securityConfigs } from '../../src/metadata/config/broker/security.js'
+import { coordinatorConfigs } from '../../src/metadata/config/broker/coordinator.ts'
+import { logConfigs } from '../../src/metadata/config/broker/log.ts'
+import { networkConfigs } from '../../src/metadata/config/broker/network.ts'
+import { quorumConfigs } from '../../src/metadata/config/broker/quorum.ts'
+import { remoteStorageConfigs } from '../../src/metadata/config/broker/remote-storage.ts'
+import { securityConfigs } from '../../src/metadata/config/broker/security.ts'
 import {
   authorizerConfigs,
   brokerConfigs,
   brokerQuotaConfigs,
   samsaConfigs,
-} from '../../src/metadata/config/broker-configs.js'
-import type { ConfigTable } from '../../src/metadata/config/config-def.js'
-import { singleNodeProperties } from '../../src/metadata/config/defaults.js'
-import { groupConfigs } from '../../src/metadata/config/group-configs.js'
-import { formatValue } from '../../src/metadata/config/parse.js'
-import { groupConfigSynonyms, topicConfigSynonyms } from '../../src/metadata/config/synonyms.js'
-import { topicConfigs } from '../../src/metadata/config/topic-configs.js'
+} from '../../src/metadata/config/broker-configs.ts'
+import type { ConfigTable } from '../../src/metadata/config/config-def.ts'
+import { singleNodeProperties } from '../../src/metadata/config/defaults.ts'
+import { groupConfigs } from '../../src/metadata/config/group-configs.ts'
+import { formatValue } from '../../src/metadata/config/parse.ts'
+import { groupConfigSynonyms, topicConfigSynonyms } from '../../src/metadata/config/synonyms.ts'
+import { topicConfigs } from '../../src/metadata/config/topic-configs.ts'
 
 const BROKER_TABLES: Readonly<Record<string, ConfigTable>> = {
   'Node and listeners': { ...quorumConfigs, ...networkConfigs },

@@ -1,7 +1,7 @@
-import type { Logger } from '../env/logger.js'
-import { CLOSE_CONNECTION, type RequestContext } from '../network/handler.js'
-import { ErrorCode, KafkaError } from '../protocol/errors.js'
-import type { Authorizer } from '../security/authorizer.js'
+import type { Logger } from '../env/logger.ts'
+import { CLOSE_CONNECTION, type RequestContext } from '../network/handler.ts'
+import { ErrorCode, KafkaError } from '../protocol/errors.ts'
+import type { Authorizer } from '../security/authorizer.ts'
 
 /** The `UNKNOWN` code of every ACL enum. Clients must not send it. */
 const UNKNOWN = 0

@@ -3,7 +3,7 @@ import {
   type Authorizer,
   ResourceType,
   type Subject,
-} from '../security/authorizer.js'
+} from '../security/authorizer.ts'
 
 const {
   READ,

@@ -1,12 +1,12 @@
-import type { CoordinatorLog } from '../coordinator/runtime/coordinator-log.js'
-import type { Logger } from '../env/logger.js'
-import type { MetadataDelta, PartitionChange } from '../metadata/delta.js'
-import type { MetadataImage } from '../metadata/image.js'
-import type { MetadataPublisher } from '../metadata/loader.js'
-import type { TopicImage } from '../metadata/topic.js'
-import { PartitionCoordinatorLog } from './partition-coordinator-log.js'
-import type { ReplicaManager } from './replica-manager.js'
-import type { AddPartitionsToTxnManager } from './transactions/add-partitions-to-txn-manager.js'
+import type { CoordinatorLog } from '../coordinator/runtime/coordinator-log.ts'
+import type { Logger } from '../env/logger.ts'
+import type { MetadataDelta, PartitionChange } from '../metadata/delta.ts'
+import type { MetadataImage } from '../metadata/image.ts'
+import type { MetadataPublisher } from '../metadata/loader.ts'
+import type { TopicImage } from '../metadata/topic.ts'
+import { PartitionCoordinatorLog } from './partition-coordinator-log.ts'
+import type { ReplicaManager } from './replica-manager.ts'
+import type { AddPartitionsToTxnManager } from './transactions/add-partitions-to-txn-manager.ts'
 
 /** A coordinator that stores its state in the partitions of one topic. */
 export interface ElectedCoordinator {
@@ -36,8 +36,11 @@ export interface CoordinatorPublisherOptions {
 export class CoordinatorPublisher implements MetadataPublisher {
   /** Id of the topic from which `partitionCount` was set. */
   #countedTopicId: string | undefined
+  private readonly options: CoordinatorPublisherOptions
 
-  constructor(private readonly options: CoordinatorPublisherOptions) {}
+  constructor(options: CoordinatorPublisherOptions) {
+    this.options = options
+  }
 
   onMetadataUpdate(delta: MetadataDelta, image: MetadataImage): void {
     const { topic, coordinator } = this.options

@@ -1,6 +1,6 @@
-import type { MetadataImage } from '../metadata/image.js'
-import { NO_LEADER } from '../metadata/topic.js'
-import { aliveNodeOf, type Node } from './cluster/metadata-view.js'
+import type { MetadataImage } from '../metadata/image.ts'
+import { NO_LEADER } from '../metadata/topic.ts'
+import { aliveNodeOf, type Node } from './cluster/metadata-view.ts'
 
 /** The leader hint in an error response (KIP-951). */
 export interface CurrentLeader {
@@ -16,11 +16,13 @@ export const NO_LEADER_HINT: CurrentLeader = { leaderId: 0, leaderEpoch: 0 }
 export class CurrentLeaders {
   /** Allocated on first use, because most responses have no leader hints. */
   #endpoints: Map<number, Node> | undefined
+  private readonly metadata: MetadataImage
+  private readonly listener: string
 
-  constructor(
-    private readonly metadata: MetadataImage,
-    private readonly listener: string,
-  ) {}
+  constructor(metadata: MetadataImage, listener: string) {
+    this.metadata = metadata
+    this.listener = listener
+  }
 
   get nodeEndpoints(): Node[] {
     return this.#endpoints === undefined ? [] : [...this.#endpoints.values()]

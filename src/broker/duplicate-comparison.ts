@@ -1,7 +1,7 @@
 // Distinguishes a retry from another batch with the same sequence numbers. The log discards both.
 
-import { createHash } from '../env/crypto.js'
-import type { Executor, Job } from '../env/threads/executor.js'
+import { createHash } from '../env/crypto.ts'
+import type { Executor, Job } from '../env/threads/executor.ts'
 import {
   baseSequence,
   compressionType,
@@ -9,10 +9,10 @@ import {
   producerEpoch,
   producerId,
   recordsCount,
-} from '../protocol/records/batch.js'
-import { MAX_BUFFERED_BYTES } from '../protocol/records/compression.js'
-import { recordsOf } from '../protocol/records/record.js'
-import type { LogSlice } from '../storage/log/log.js'
+} from '../protocol/records/batch.ts'
+import { MAX_BUFFERED_BYTES } from '../protocol/records/compression.ts'
+import { recordsOf } from '../protocol/records/record.ts'
+import type { LogSlice } from '../storage/log/log.ts'
 
 /** The header fields that identify a batch. Compaction lowers the record count. */
 const IDENTITY = [producerId, producerEpoch, baseSequence, recordsCount]

@@ -1,6 +1,6 @@
-import { OFFSETS_TOPIC } from '../coordinator/group/offsets-topic.js'
-import { SHARE_STATE_TOPIC } from '../coordinator/share/share-coordinator-config.js'
-import { TRANSACTION_STATE_TOPIC } from '../coordinator/transaction/transaction-config.js'
+import { OFFSETS_TOPIC } from '../coordinator/group/offsets-topic.ts'
+import { SHARE_STATE_TOPIC } from '../coordinator/share/share-coordinator-config.ts'
+import { TRANSACTION_STATE_TOPIC } from '../coordinator/transaction/transaction-config.ts'
 
 const INTERNAL: ReadonlySet<string> = new Set([
   OFFSETS_TOPIC,

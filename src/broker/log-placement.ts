@@ -1,15 +1,15 @@
-import type { MetadataImage } from '../metadata/image.js'
-import { DirectoryId } from '../metadata/partition-record.js'
-import type { PartitionImage, TopicImage } from '../metadata/topic.js'
-import { ErrorCode, KafkaError } from '../protocol/errors.js'
-import type { TopicPartition } from '../protocol/topic-partition.js'
-import type { LogManager } from '../storage/directories/log-manager.js'
-import type { AssignedReplica } from '../storage/directories/stray-logs.js'
-import { logDirectoryName } from '../storage/file-names.js'
-import type { Log, LogDirectory } from '../storage/log/log.js'
-import type { LogConfig } from '../storage/log/log-config.js'
-import type { DirectoryAssignment } from './cluster/directory-assignments.js'
-import type { Partition } from './partition.js'
+import type { MetadataImage } from '../metadata/image.ts'
+import { DirectoryId } from '../metadata/partition-record.ts'
+import type { PartitionImage, TopicImage } from '../metadata/topic.ts'
+import { ErrorCode, KafkaError } from '../protocol/errors.ts'
+import type { TopicPartition } from '../protocol/topic-partition.ts'
+import type { LogManager } from '../storage/directories/log-manager.ts'
+import type { AssignedReplica } from '../storage/directories/stray-logs.ts'
+import { logDirectoryName } from '../storage/file-names.ts'
+import type { Log, LogDirectory } from '../storage/log/log.ts'
+import type { LogConfig } from '../storage/log/log-config.ts'
+import type { DirectoryAssignment } from './cluster/directory-assignments.ts'
+import type { Partition } from './partition.ts'
 
 /** Maximum number of preferred directories. Above it, the oldest is evicted. */
 const MAX_PREFERRED = 50_000
@@ -20,12 +20,19 @@ export class LogPlacement {
   readonly #preferred = new Map<string, LogDirectory>()
   /** Names of the replicas that may have accepted records before their directory was recorded. */
   readonly #unrecorded = new Set<string>()
+  private readonly nodeId: number
+  private readonly logs: LogManager
+  private readonly onPlaced: ((placed: DirectoryAssignment) => void) | undefined
 
   constructor(
-    private readonly nodeId: number,
-    private readonly logs: LogManager,
-    private readonly onPlaced: ((placed: DirectoryAssignment) => void) | undefined,
-  ) {}
+    nodeId: number,
+    logs: LogManager,
+    onPlaced: ((placed: DirectoryAssignment) => void) | undefined,
+  ) {
+    this.nodeId = nodeId
+    this.logs = logs
+    this.onPlaced = onPlaced
+  }
 
   /** Examines the metadata at startup, before any log is opened. */
   start({ topicsByName }: MetadataImage): void {

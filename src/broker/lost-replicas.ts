@@ -1,10 +1,10 @@
-import type { MetadataImage } from '../metadata/image.js'
-import { DirectoryId } from '../metadata/partition-record.js'
-import type { PartitionImage } from '../metadata/topic.js'
-import type { LogInventory } from '../storage/directories/log-inventory.js'
-import type { LogManager } from '../storage/directories/log-manager.js'
-import { logDirectoryName } from '../storage/file-names.js'
-import { assignedDirectory, isUnassigned } from './log-placement.js'
+import type { MetadataImage } from '../metadata/image.ts'
+import { DirectoryId } from '../metadata/partition-record.ts'
+import type { PartitionImage } from '../metadata/topic.ts'
+import type { LogInventory } from '../storage/directories/log-inventory.ts'
+import type { LogManager } from '../storage/directories/log-manager.ts'
+import { logDirectoryName } from '../storage/file-names.ts'
+import { assignedDirectory, isUnassigned } from './log-placement.ts'
 
 const MAX_LISTED = 20
 
@@ -36,7 +36,11 @@ export interface LostReplicaCheckOptions {
 
 /** Finds the replicas whose logs are missing at startup, and explains the consequences. */
 export class LostReplicaCheck {
-  constructor(private readonly options: LostReplicaCheckOptions) {}
+  private readonly options: LostReplicaCheckOptions
+
+  constructor(options: LostReplicaCheckOptions) {
+    this.options = options
+  }
 
   find({ topicsByName }: MetadataImage): LostReplica[] {
     const { logs, inventory } = this.options

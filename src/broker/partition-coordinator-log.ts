@@ -1,23 +1,25 @@
 import type {
   CoordinatorAppendCallback,
   CoordinatorLog,
-} from '../coordinator/runtime/coordinator-log.js'
-import type { TransactionalWriter } from '../coordinator/runtime/transaction.js'
-import type { LogSlice, TransactionContext } from '../storage/log/log.js'
-import type { VerificationGuard } from '../storage/producer/transaction-verification.js'
-import type { Partition } from './partition.js'
-import type { AddPartitionsToTxnManager } from './transactions/add-partitions-to-txn-manager.js'
+} from '../coordinator/runtime/coordinator-log.ts'
+import type { TransactionalWriter } from '../coordinator/runtime/transaction.ts'
+import type { LogSlice, TransactionContext } from '../storage/log/log.ts'
+import type { VerificationGuard } from '../storage/producer/transaction-verification.ts'
+import type { Partition } from './partition.ts'
+import type { AddPartitionsToTxnManager } from './transactions/add-partitions-to-txn-manager.ts'
 
 /** Adapts a partition that this broker leads to the coordinator's log interface. */
 export class PartitionCoordinatorLog implements CoordinatorLog {
   readonly name: string
+  private readonly partition: Partition
+  private readonly acks: number
+  private readonly transactions: AddPartitionsToTxnManager
 
   /** @param acks -1 rejects appends while the ISR is smaller than `min.insync.replicas` */
-  constructor(
-    private readonly partition: Partition,
-    private readonly acks: number,
-    private readonly transactions: AddPartitionsToTxnManager,
-  ) {
+  constructor(partition: Partition, acks: number, transactions: AddPartitionsToTxnManager) {
+    this.partition = partition
+    this.acks = acks
+    this.transactions = transactions
     this.name = partition.name
   }
 

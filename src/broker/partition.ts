@@ -1,7 +1,7 @@
-import type { Executor } from '../env/threads/executor.js'
-import type { PartitionImage } from '../metadata/topic.js'
-import { ErrorCode, KafkaError } from '../protocol/errors.js'
-import { maxTimestamp, setMaxTimestamp } from '../protocol/records/batch.js'
+import type { Executor } from '../env/threads/executor.ts'
+import type { PartitionImage } from '../metadata/topic.ts'
+import { ErrorCode, KafkaError } from '../protocol/errors.ts'
+import { maxTimestamp, setMaxTimestamp } from '../protocol/records/batch.ts'
 import {
   type AppendCallback,
   AppendOrigin,
@@ -10,18 +10,18 @@ import {
   type LogCallback,
   type LogSlice,
   type TransactionContext,
-} from '../storage/log/log.js'
+} from '../storage/log/log.ts'
 import type {
   TransactionalBatch,
   VerificationGuard,
-} from '../storage/producer/transaction-verification.js'
-import { type PreparedBatch, prepareBatch } from '../storage/validation/batch-preparation.js'
-import { completed } from '../util/completed.js'
-import { isPromise } from '../util/is-promise.js'
-import { ChangeWatchers } from './change-watchers.js'
-import type { TopicSettings } from './config/topic-settings.js'
-import { compareDuplicate } from './duplicate-comparison.js'
-import { Leadership, type LeadershipOptions } from './replication/leadership.js'
+} from '../storage/producer/transaction-verification.ts'
+import { type PreparedBatch, prepareBatch } from '../storage/validation/batch-preparation.ts'
+import { completed } from '../util/completed.ts'
+import { isPromise } from '../util/is-promise.ts'
+import { ChangeWatchers } from './change-watchers.ts'
+import type { TopicSettings } from './config/topic-settings.ts'
+import { compareDuplicate } from './duplicate-comparison.ts'
+import { Leadership, type LeadershipOptions } from './replication/leadership.ts'
 
 /** Partitions of one request that are processed before yielding. Each may have to open its log. */
 export const PARTITIONS_PER_SLICE = 128

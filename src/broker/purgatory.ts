@@ -1,4 +1,4 @@
-import type { Clock, Timer } from '../env/time/clock.js'
+import type { Clock, Timer } from '../env/time/clock.ts'
 
 /** An operation that waits until it can complete or its timeout expires. */
 export interface DelayedOperation<Key = unknown> {
@@ -29,8 +29,11 @@ export class Purgatory<Key> {
   readonly #watchers = new Map<Key, Set<Waiting<Key>>>()
   readonly #waiting = new Map<DelayedOperation<Key>, Waiting<Key>>()
   #isClosed = false
+  private readonly clock: Clock
 
-  constructor(private readonly clock: Clock) {}
+  constructor(clock: Clock) {
+    this.clock = clock
+  }
 
   get size(): number {
     return this.#waiting.size

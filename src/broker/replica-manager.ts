@@ -1,25 +1,25 @@
-import type { Logger } from '../env/logger.js'
-import type { Executor } from '../env/threads/executor.js'
-import type { Clocks, Timer } from '../env/time/clock.js'
-import { ConfigResourceType } from '../metadata/config/resource.js'
-import type { TopicConfig } from '../metadata/config/topic-config.js'
-import type { MetadataDelta, PartitionChange } from '../metadata/delta.js'
-import type { MetadataImage } from '../metadata/image.js'
-import type { MetadataPublisher } from '../metadata/loader.js'
-import type { TopicImage } from '../metadata/topic.js'
-import { ErrorCode, errorName, KafkaError } from '../protocol/errors.js'
-import type { LogManager } from '../storage/directories/log-manager.js'
-import type { LogConfig } from '../storage/log/log-config.js'
-import type { DirectoryAssignment } from './cluster/directory-assignments.js'
-import { type TopicSettings, topicSettings } from './config/topic-settings.js'
-import { assignedDirectory, assignedReplica, LogPlacement } from './log-placement.js'
-import { Partition } from './partition.js'
-import { type DelayedOperation, Purgatory } from './purgatory.js'
-import { type LeadershipOptions, ReplicationCounts } from './replication/leadership.js'
-import type { MoveLimits } from './replication/log-move.js'
-import { LogMoves } from './replication/log-moves.js'
-import type { FollowerLag, ReplicaFetchers } from './replication/replica-fetchers.js'
-import type { WithheldReplicas } from './withheld-replicas.js'
+import type { Logger } from '../env/logger.ts'
+import type { Executor } from '../env/threads/executor.ts'
+import type { Clocks, Timer } from '../env/time/clock.ts'
+import { ConfigResourceType } from '../metadata/config/resource.ts'
+import type { TopicConfig } from '../metadata/config/topic-config.ts'
+import type { MetadataDelta, PartitionChange } from '../metadata/delta.ts'
+import type { MetadataImage } from '../metadata/image.ts'
+import type { MetadataPublisher } from '../metadata/loader.ts'
+import type { TopicImage } from '../metadata/topic.ts'
+import { ErrorCode, errorName, KafkaError } from '../protocol/errors.ts'
+import type { LogManager } from '../storage/directories/log-manager.ts'
+import type { LogConfig } from '../storage/log/log-config.ts'
+import type { DirectoryAssignment } from './cluster/directory-assignments.ts'
+import { type TopicSettings, topicSettings } from './config/topic-settings.ts'
+import { assignedDirectory, assignedReplica, LogPlacement } from './log-placement.ts'
+import { Partition } from './partition.ts'
+import { type DelayedOperation, Purgatory } from './purgatory.ts'
+import { type LeadershipOptions, ReplicationCounts } from './replication/leadership.ts'
+import type { MoveLimits } from './replication/log-move.ts'
+import { LogMoves } from './replication/log-moves.ts'
+import type { FollowerLag, ReplicaFetchers } from './replication/replica-fetchers.ts'
+import type { WithheldReplicas } from './withheld-replicas.ts'
 
 export interface ReplicationOptions {
   /** `replica.lag.time.max.ms` */
@@ -443,14 +443,17 @@ export class ReplicaManager implements MetadataPublisher {
  * `DelayedDeleteRecords`).
  */
 class DelayedReplication implements DelayedOperation {
+  private readonly isReached: () => boolean
+  private readonly done: (error: KafkaError | null) => void
+
   /**
    * @param isReached returns whether the followers have caught up; throws to fail the request
    * @param done called once
    */
-  constructor(
-    private readonly isReached: () => boolean,
-    private readonly done: (error: KafkaError | null) => void,
-  ) {}
+  constructor(isReached: () => boolean, done: (error: KafkaError | null) => void) {
+    this.isReached = isReached
+    this.done = done
+  }
 
   tryComplete(): boolean {
     try {

@@ -1,6 +1,6 @@
-import { STRATEGY_PACKAGE, type SubjectNameStrategy } from '../metadata/config/schema-validation.js'
-import type { TopicConfig } from '../metadata/config/topic-config.js'
-import type { PreparedBatch } from '../storage/validation/batch-preparation.js'
+import { STRATEGY_PACKAGE, type SubjectNameStrategy } from '../metadata/config/schema-validation.ts'
+import type { TopicConfig } from '../metadata/config/topic-config.ts'
+import type { PreparedBatch } from '../storage/validation/batch-preparation.ts'
 
 /** A requirement that the keys or values of a topic reference a registered schema. */
 export interface SchemaCheck {

@@ -1,8 +1,8 @@
-import { ANONYMOUS, type RequestContext } from '../network/handler.js'
-import { principalParts } from '../network/principal.js'
-import { ErrorCode } from '../protocol/errors.js'
-import type { ClusterAlterationServices } from './cluster/cluster-alteration.js'
-import type { DynamicBrokerConfig } from './config/dynamic-broker-config.js'
+import { ANONYMOUS, type RequestContext } from '../network/handler.ts'
+import { principalParts } from '../network/principal.ts'
+import { ErrorCode } from '../protocol/errors.ts'
+import type { ClusterAlterationServices } from './cluster/cluster-alteration.ts'
+import type { DynamicBrokerConfig } from './config/dynamic-broker-config.ts'
 
 export interface TokenServices extends ClusterAlterationServices {
   readonly config: DynamicBrokerConfig

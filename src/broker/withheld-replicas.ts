@@ -1,13 +1,13 @@
-import type { Logger } from '../env/logger.js'
-import type { PartitionChange } from '../metadata/delta.js'
-import { NO_LEADER } from '../metadata/topic.js'
-import { logDirectoryName } from '../storage/file-names.js'
+import type { Logger } from '../env/logger.ts'
+import type { PartitionChange } from '../metadata/delta.ts'
+import { NO_LEADER } from '../metadata/topic.ts'
+import { logDirectoryName } from '../storage/file-names.ts'
 import {
   isOnlyCandidate,
   type LostReplica,
   listReplicas,
   UNCLEAN_ELECTION_COMMAND,
-} from './lost-replicas.js'
+} from './lost-replicas.ts'
 
 /**
  * The replicas that have lost their logs, and stay offline until another broker leads their partitions. The
@@ -17,12 +17,12 @@ import {
 export class WithheldReplicas {
   readonly #byName: Map<string, LostReplica>
   readonly #reported = new Set<LostReplica>()
+  private readonly nodeId: number
+  private readonly logger: Logger
 
-  constructor(
-    lost: readonly LostReplica[],
-    private readonly nodeId: number,
-    private readonly logger: Logger,
-  ) {
+  constructor(lost: readonly LostReplica[], nodeId: number, logger: Logger) {
+    this.nodeId = nodeId
+    this.logger = logger
     this.#byName = new Map(lost.map((replica) => [replica.name, replica]))
   }
 

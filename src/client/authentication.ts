@@ -1,13 +1,13 @@
-import type { NetworkAddress } from '../env/net/network.js'
-import type { TlsClient } from '../env/net/tls.js'
-import type { Clock } from '../env/time/clock.js'
-import type { Message } from '../protocol/codec/index.js'
-import { ErrorCode, KafkaError } from '../protocol/errors.js'
+import type { NetworkAddress } from '../env/net/network.ts'
+import type { TlsClient } from '../env/net/tls.ts'
+import type { Clock } from '../env/time/clock.ts'
+import type { Message } from '../protocol/codec/index.ts'
+import { ErrorCode, KafkaError } from '../protocol/errors.ts'
 import {
   SaslAuthenticateRequest,
   SaslAuthenticateResponse,
-} from '../protocol/schema/sasl-authenticate.js'
-import { SaslHandshakeRequest, SaslHandshakeResponse } from '../protocol/schema/sasl-handshake.js'
+} from '../protocol/schema/sasl-authenticate.ts'
+import { SaslHandshakeRequest, SaslHandshakeResponse } from '../protocol/schema/sasl-handshake.ts'
 
 /** The client side of one SASL authentication (Java's `SaslClient`). */
 export interface SaslClientExchange {
@@ -44,13 +44,17 @@ const REAUTHENTICATE_AFTER = 0.85
 export class SaslSession {
   #renewAtMs = Number.POSITIVE_INFINITY
   #renewal: Promise<void> | undefined
+  private readonly login: ClientLogin
+  private readonly send: SendRequest
+  private readonly clock: Clock
+  private readonly host: string
 
-  constructor(
-    private readonly login: ClientLogin,
-    private readonly send: SendRequest,
-    private readonly clock: Clock,
-    private readonly host: string,
-  ) {}
+  constructor(login: ClientLogin, send: SendRequest, clock: Clock, host: string) {
+    this.login = login
+    this.send = send
+    this.clock = clock
+    this.host = host
+  }
 
   /** The re-authentication to await before sending a request; undefined if none is due. */
   get renewal(): Promise<void> | undefined {

@@ -1,6 +1,6 @@
-import { NetworkError } from '../env/net/network.js'
-import { ErrorCode, KafkaError } from '../protocol/errors.js'
-import type { ClientSecurity } from './authentication.js'
+import { NetworkError } from '../env/net/network.ts'
+import { ErrorCode, KafkaError } from '../protocol/errors.ts'
+import type { ClientSecurity } from './authentication.ts'
 
 /**
  * Explains why a connection to a broker failed. Returns undefined for unrelated errors.

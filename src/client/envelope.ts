@@ -1,12 +1,12 @@
-import { addressBytes, principalBytes } from '../network/client-identity.js'
-import { apiName } from '../protocol/api-keys.js'
-import { SIZE_BYTES } from '../protocol/big-endian.js'
-import { decodeResponseFrame, encodeRequestFrame } from '../protocol/codec/headers.js'
-import type { Message } from '../protocol/codec/index.js'
-import { ErrorCode, errorName, KafkaError } from '../protocol/errors.js'
-import { EnvelopeRequest, EnvelopeResponse } from '../protocol/schema/envelope.js'
-import type { RequestClient } from './node-client.js'
-import { LATEST_VERSION } from './node-client.js'
+import { addressBytes, principalBytes } from '../network/client-identity.ts'
+import { apiName } from '../protocol/api-keys.ts'
+import { SIZE_BYTES } from '../protocol/big-endian.ts'
+import { decodeResponseFrame, encodeRequestFrame } from '../protocol/codec/headers.ts'
+import type { Message } from '../protocol/codec/index.ts'
+import { ErrorCode, errorName, KafkaError } from '../protocol/errors.ts'
+import { EnvelopeRequest, EnvelopeResponse } from '../protocol/schema/envelope.ts'
+import type { RequestClient } from './node-client.ts'
+import { LATEST_VERSION } from './node-client.ts'
 
 /** The original client of a forwarded request. */
 export interface EnvelopedClient {

@@ -1,5 +1,5 @@
-import type { FrameListener } from '../network/frame-listener.js'
-import type { Message } from '../protocol/codec/index.js'
+import type { FrameListener } from '../network/frame-listener.ts'
+import type { Message } from '../protocol/codec/index.ts'
 
 /** Selects the highest API version that both sides support. */
 export const LATEST_VERSION = Number.POSITIVE_INFINITY

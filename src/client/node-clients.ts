@@ -1,5 +1,5 @@
-import type { NetworkAddress } from '../env/net/network.js'
-import { SocketTransport, type SocketTransportOptions } from './socket-transport.js'
+import type { NetworkAddress } from '../env/net/network.ts'
+import { SocketTransport, type SocketTransportOptions } from './socket-transport.ts'
 
 interface Entry {
   readonly host: string
@@ -14,8 +14,11 @@ interface Entry {
 export class NodeClients {
   readonly #entries = new Map<string, Entry>()
   #isClosed = false
+  private readonly options: SocketTransportOptions
 
-  constructor(private readonly options: SocketTransportOptions) {}
+  constructor(options: SocketTransportOptions) {
+    this.options = options
+  }
 
   /** @param channel requests on different channels do not block each other */
   to(

@@ -1,13 +1,13 @@
 // Callers build a request in its current form. These functions send it in an older form, and convert the response.
 
-import { ApiKey } from '../protocol/api-keys.js'
-import type { DescribeConfigsRequest } from '../protocol/schema/describe-configs.js'
+import { ApiKey } from '../protocol/api-keys.ts'
+import type { DescribeConfigsRequest } from '../protocol/schema/describe-configs.ts'
 import type {
   FindCoordinatorRequest,
   FindCoordinatorResponse,
-} from '../protocol/schema/find-coordinator.js'
-import type { LeaveGroupRequest, LeaveGroupResponse } from '../protocol/schema/leave-group.js'
-import type { OffsetFetchRequest, OffsetFetchResponse } from '../protocol/schema/offset-fetch.js'
+} from '../protocol/schema/find-coordinator.ts'
+import type { LeaveGroupRequest, LeaveGroupResponse } from '../protocol/schema/leave-group.ts'
+import type { OffsetFetchRequest, OffsetFetchResponse } from '../protocol/schema/offset-fetch.ts'
 
 /** Sends a body in the negotiated version. */
 type Send<Response> = (body: object) => Promise<Response>

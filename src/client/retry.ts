@@ -1,5 +1,5 @@
-import { type Clock, pause } from '../env/time/clock.js'
-import { ErrorCode, isRetriableCode, KafkaError } from '../protocol/errors.js'
+import { type Clock, pause } from '../env/time/clock.ts'
+import { ErrorCode, isRetriableCode, KafkaError } from '../protocol/errors.ts'
 
 /** Time in ms allowed for a failover, or for a new topic to elect its leaders. */
 export const RETRY_TIMEOUT_MS = 15_000

@@ -4,24 +4,24 @@ import {
   NetworkError,
   type NetworkSocket,
   type SocketListener,
-} from '../env/net/network.js'
-import type { Clock, Timer } from '../env/time/clock.js'
-import { FrameReader } from '../network/frame-reader.js'
-import { servedVersions } from '../network/versions.js'
-import { apiName } from '../protocol/api-keys.js'
-import { SIZE_BYTES } from '../protocol/big-endian.js'
-import { decodeResponseFrame, encodeRequestFrame } from '../protocol/codec/headers.js'
+} from '../env/net/network.ts'
+import type { Clock, Timer } from '../env/time/clock.ts'
+import { FrameReader } from '../network/frame-reader.ts'
+import { servedVersions } from '../network/versions.ts'
+import { apiName } from '../protocol/api-keys.ts'
+import { SIZE_BYTES } from '../protocol/big-endian.ts'
+import { decodeResponseFrame, encodeRequestFrame } from '../protocol/codec/headers.ts'
 import {
   type AnyMessage,
   EncodeError,
   type Message,
   type Versions,
-} from '../protocol/codec/index.js'
-import { ErrorCode, KafkaError } from '../protocol/errors.js'
-import { ApiVersionsRequest, ApiVersionsResponse } from '../protocol/schema/api-versions.js'
-import type { ClientSecurity } from './authentication.js'
-import { type ClientLogin, SaslSession, type SendRequest } from './authentication.js'
-import { sendInVersion } from './older-versions.js'
+} from '../protocol/codec/index.ts'
+import { ErrorCode, KafkaError } from '../protocol/errors.ts'
+import { ApiVersionsRequest, ApiVersionsResponse } from '../protocol/schema/api-versions.ts'
+import type { ClientSecurity } from './authentication.ts'
+import { type ClientLogin, SaslSession, type SendRequest } from './authentication.ts'
+import { sendInVersion } from './older-versions.ts'
 
 /** The largest value of the size prefix. */
 const MAX_RESPONSE_BYTES = 0x7fffffff

@@ -1,21 +1,21 @@
-import { randomUuid } from '../env/random.js'
-import type { Acl } from '../metadata/acl-index.js'
-import type { NewRecord } from '../metadata/record.js'
-import { recordVersions } from '../metadata/record-versions.js'
-import { ErrorCode, KafkaError } from '../protocol/errors.js'
-import type { CreateAclsRequest, CreateAclsResponse } from '../protocol/schema/create-acls.js'
-import type { DeleteAclsRequest, DeleteAclsResponse } from '../protocol/schema/delete-acls.js'
-import { aclName } from '../security/acl/acl-codes.js'
-import { type AclFilter, findAcls } from '../security/acl/acl-filter.js'
-import { parseSubnet } from '../security/acl/subnet.js'
-import { CLUSTER_NAME, ResourceType } from '../security/authorizer.js'
-import { type ApiError, apiError, NO_ERROR, toApiError } from './api-error.js'
+import { randomUuid } from '../env/random.ts'
+import type { Acl } from '../metadata/acl-index.ts'
+import type { NewRecord } from '../metadata/record.ts'
+import { recordVersions } from '../metadata/record-versions.ts'
+import { ErrorCode, KafkaError } from '../protocol/errors.ts'
+import type { CreateAclsRequest, CreateAclsResponse } from '../protocol/schema/create-acls.ts'
+import type { DeleteAclsRequest, DeleteAclsResponse } from '../protocol/schema/delete-acls.ts'
+import { aclName } from '../security/acl/acl-codes.ts'
+import { type AclFilter, findAcls } from '../security/acl/acl-filter.ts'
+import { parseSubnet } from '../security/acl/subnet.ts'
+import { CLUSTER_NAME, ResourceType } from '../security/authorizer.ts'
+import { type ApiError, apiError, NO_ERROR, toApiError } from './api-error.ts'
 import {
   type Decision,
   type DecisionContext,
   MAX_RECORDS_PER_USER_OP,
   requireBounded,
-} from './decision.js'
+} from './decision.ts'
 
 type NewAcl = Omit<Acl, 'id'>
 

@@ -1,26 +1,26 @@
-import type { Random } from '../env/random.js'
-import type { Clock } from '../env/time/clock.js'
-import { firstRecords } from '../metadata/bootstrap.js'
-import type { BrokerRegistration } from '../metadata/cluster.js'
-import type { BrokerConfig } from '../metadata/config/broker-config.js'
-import { METADATA_VERSION } from '../metadata/features.js'
-import type { MetadataImage } from '../metadata/image.js'
-import type { MetadataLoader } from '../metadata/loader.js'
-import type { MetadataState } from '../metadata/metadata-state.js'
+import type { Random } from '../env/random.ts'
+import type { Clock } from '../env/time/clock.ts'
+import { firstRecords } from '../metadata/bootstrap.ts'
+import type { BrokerRegistration } from '../metadata/cluster.ts'
+import type { BrokerConfig } from '../metadata/config/broker-config.ts'
+import { METADATA_VERSION } from '../metadata/features.ts'
+import type { MetadataImage } from '../metadata/image.ts'
+import type { MetadataLoader } from '../metadata/loader.ts'
+import type { MetadataState } from '../metadata/metadata-state.ts'
 import {
   decodeRecord,
   encodeRecord,
   type MetadataRecord,
   type NewRecord,
-} from '../metadata/record.js'
-import { ErrorCode, KafkaError } from '../protocol/errors.js'
-import type { BrokerHeartbeatRequest } from '../protocol/schema/broker-heartbeat.js'
-import type { BrokerRegistrationRequest } from '../protocol/schema/broker-registration.js'
-import type { RaftClient } from '../raft/client.js'
-import { MAX_BATCH_BYTES } from '../raft/records.js'
-import { invariant } from '../util/invariant.js'
-import { BrokerLiveness } from './brokers/broker-liveness.js'
-import { type DecisionContext, MAX_RECORDS_PER_USER_OP, type QuorumView } from './decision.js'
+} from '../metadata/record.ts'
+import { ErrorCode, KafkaError } from '../protocol/errors.ts'
+import type { BrokerHeartbeatRequest } from '../protocol/schema/broker-heartbeat.ts'
+import type { BrokerRegistrationRequest } from '../protocol/schema/broker-registration.ts'
+import type { RaftClient } from '../raft/client.ts'
+import { MAX_BATCH_BYTES } from '../raft/records.ts'
+import { invariant } from '../util/invariant.ts'
+import { BrokerLiveness } from './brokers/broker-liveness.ts'
+import { type DecisionContext, MAX_RECORDS_PER_USER_OP, type QuorumView } from './decision.ts'
 
 /** Maximum bytes added by a batch header and by a record's framing. */
 const BATCH_OVERHEAD = 100

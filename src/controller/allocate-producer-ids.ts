@@ -1,11 +1,11 @@
-import { ErrorCode } from '../protocol/errors.js'
+import { ErrorCode } from '../protocol/errors.ts'
 import type {
   AllocateProducerIdsRequest,
   AllocateProducerIdsResponse,
-} from '../protocol/schema/allocate-producer-ids.js'
-import { toApiError } from './api-error.js'
-import { requireBroker } from './brokers/broker-heartbeat.js'
-import type { Decision, DecisionContext } from './decision.js'
+} from '../protocol/schema/allocate-producer-ids.ts'
+import { toApiError } from './api-error.ts'
+import { requireBroker } from './brokers/broker-heartbeat.ts'
+import type { Decision, DecisionContext } from './decision.ts'
 
 /** Number of producer ids per block (Kafka's `ProducerIdsBlock.PRODUCER_ID_BLOCK_SIZE`). */
 export const PRODUCER_ID_BLOCK_SIZE = 1000

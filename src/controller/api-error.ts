@@ -1,5 +1,5 @@
-import { ConfigException } from '../metadata/config/config-exception.js'
-import { ErrorCode, errorName, KafkaError } from '../protocol/errors.js'
+import { ConfigException } from '../metadata/config/config-exception.ts'
+import { ErrorCode, errorName, KafkaError } from '../protocol/errors.ts'
 
 /** The error code and message of one entry in a response (Kafka's `ApiError`). */
 export interface ApiError {

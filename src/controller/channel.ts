@@ -1,94 +1,94 @@
-import { ANONYMOUS } from '../network/handler.js'
+import { ANONYMOUS } from '../network/handler.ts'
 import type {
   AddRaftVoterRequest,
   AddRaftVoterResponse,
-} from '../protocol/schema/add-raft-voter.js'
+} from '../protocol/schema/add-raft-voter.ts'
 import type {
   AllocateProducerIdsRequest,
   AllocateProducerIdsResponse,
-} from '../protocol/schema/allocate-producer-ids.js'
+} from '../protocol/schema/allocate-producer-ids.ts'
 import type {
   AlterClientQuotasRequest,
   AlterClientQuotasResponse,
-} from '../protocol/schema/alter-client-quotas.js'
-import type { AlterConfigsRequest, AlterConfigsResponse } from '../protocol/schema/alter-configs.js'
+} from '../protocol/schema/alter-client-quotas.ts'
+import type { AlterConfigsRequest, AlterConfigsResponse } from '../protocol/schema/alter-configs.ts'
 import type {
   AlterPartitionRequest,
   AlterPartitionResponse,
-} from '../protocol/schema/alter-partition.js'
+} from '../protocol/schema/alter-partition.ts'
 import type {
   AlterPartitionReassignmentsRequest,
   AlterPartitionReassignmentsResponse,
-} from '../protocol/schema/alter-partition-reassignments.js'
+} from '../protocol/schema/alter-partition-reassignments.ts'
 import type {
   AlterUserScramCredentialsRequest,
   AlterUserScramCredentialsResponse,
-} from '../protocol/schema/alter-user-scram-credentials.js'
+} from '../protocol/schema/alter-user-scram-credentials.ts'
 import type {
   AssignReplicasToDirsRequest,
   AssignReplicasToDirsResponse,
-} from '../protocol/schema/assign-replicas-to-dirs.js'
+} from '../protocol/schema/assign-replicas-to-dirs.ts'
 import type {
   BrokerHeartbeatRequest,
   BrokerHeartbeatResponse,
-} from '../protocol/schema/broker-heartbeat.js'
+} from '../protocol/schema/broker-heartbeat.ts'
 import type {
   BrokerRegistrationRequest,
   BrokerRegistrationResponse,
-} from '../protocol/schema/broker-registration.js'
+} from '../protocol/schema/broker-registration.ts'
 import type {
   ControllerRegistrationRequest,
   ControllerRegistrationResponse,
-} from '../protocol/schema/controller-registration.js'
-import type { CreateAclsRequest, CreateAclsResponse } from '../protocol/schema/create-acls.js'
+} from '../protocol/schema/controller-registration.ts'
+import type { CreateAclsRequest, CreateAclsResponse } from '../protocol/schema/create-acls.ts'
 import type {
   CreateDelegationTokenRequest,
   CreateDelegationTokenResponse,
-} from '../protocol/schema/create-delegation-token.js'
+} from '../protocol/schema/create-delegation-token.ts'
 import type {
   CreatePartitionsRequest,
   CreatePartitionsResponse,
-} from '../protocol/schema/create-partitions.js'
-import type { CreateTopicsRequest, CreateTopicsResponse } from '../protocol/schema/create-topics.js'
-import type { DeleteAclsRequest, DeleteAclsResponse } from '../protocol/schema/delete-acls.js'
-import type { DeleteTopicsRequest, DeleteTopicsResponse } from '../protocol/schema/delete-topics.js'
+} from '../protocol/schema/create-partitions.ts'
+import type { CreateTopicsRequest, CreateTopicsResponse } from '../protocol/schema/create-topics.ts'
+import type { DeleteAclsRequest, DeleteAclsResponse } from '../protocol/schema/delete-acls.ts'
+import type { DeleteTopicsRequest, DeleteTopicsResponse } from '../protocol/schema/delete-topics.ts'
 import type {
   DescribeQuorumRequest,
   DescribeQuorumResponse,
-} from '../protocol/schema/describe-quorum.js'
-import type { ElectLeadersRequest, ElectLeadersResponse } from '../protocol/schema/elect-leaders.js'
+} from '../protocol/schema/describe-quorum.ts'
+import type { ElectLeadersRequest, ElectLeadersResponse } from '../protocol/schema/elect-leaders.ts'
 import type {
   ExpireDelegationTokenRequest,
   ExpireDelegationTokenResponse,
-} from '../protocol/schema/expire-delegation-token.js'
+} from '../protocol/schema/expire-delegation-token.ts'
 import type {
   IncrementalAlterConfigsRequest,
   IncrementalAlterConfigsResponse,
-} from '../protocol/schema/incremental-alter-configs.js'
+} from '../protocol/schema/incremental-alter-configs.ts'
 import type {
   ListPartitionReassignmentsRequest,
   ListPartitionReassignmentsResponse,
-} from '../protocol/schema/list-partition-reassignments.js'
+} from '../protocol/schema/list-partition-reassignments.ts'
 import type {
   RemoveRaftVoterRequest,
   RemoveRaftVoterResponse,
-} from '../protocol/schema/remove-raft-voter.js'
+} from '../protocol/schema/remove-raft-voter.ts'
 import type {
   RenewDelegationTokenRequest,
   RenewDelegationTokenResponse,
-} from '../protocol/schema/renew-delegation-token.js'
+} from '../protocol/schema/renew-delegation-token.ts'
 import type {
   UnregisterBrokerRequest,
   UnregisterBrokerResponse,
-} from '../protocol/schema/unregister-broker.js'
+} from '../protocol/schema/unregister-broker.ts'
 import type {
   UnregisterControllerRequest,
   UnregisterControllerResponse,
-} from '../protocol/schema/unregister-controller.js'
+} from '../protocol/schema/unregister-controller.ts'
 import type {
   UpdateFeaturesRequest,
   UpdateFeaturesResponse,
-} from '../protocol/schema/update-features.js'
+} from '../protocol/schema/update-features.ts'
 
 /** The request and response types of the controller APIs, by API name. */
 export interface ControllerApis {

@@ -1,15 +1,15 @@
-import type { Random } from '../env/random.js'
-import type { BrokerConfig } from '../metadata/config/broker-config.js'
-import type { MetadataImage } from '../metadata/image.js'
-import type { NewRecord } from '../metadata/record.js'
-import { ErrorCode, KafkaError } from '../protocol/errors.js'
+import type { Random } from '../env/random.ts'
+import type { BrokerConfig } from '../metadata/config/broker-config.ts'
+import type { MetadataImage } from '../metadata/image.ts'
+import type { NewRecord } from '../metadata/record.ts'
+import { ErrorCode, KafkaError } from '../protocol/errors.ts'
 import type {
   DescribeQuorumRequest,
   DescribeQuorumResponse,
-} from '../protocol/schema/describe-quorum.js'
-import type { Mutations } from '../security/quota/mutation-quota.js'
-import type { BrokerLiveness } from './brokers/broker-liveness.js'
-import type { TopicRules } from './rules/topic-rules.js'
+} from '../protocol/schema/describe-quorum.ts'
+import type { Mutations } from '../security/quota/mutation-quota.ts'
+import type { BrokerLiveness } from './brokers/broker-liveness.ts'
+import type { TopicRules } from './rules/topic-rules.ts'
 
 /** Quorum state that is not in the metadata image. */
 export interface QuorumView {

@@ -1,33 +1,33 @@
-import { createAcls, deleteAcls } from './acls.js'
-import { allocateProducerIds } from './allocate-producer-ids.js'
-import { brokerHeartbeat } from './brokers/broker-heartbeat.js'
+import { createAcls, deleteAcls } from './acls.ts'
+import { allocateProducerIds } from './allocate-producer-ids.ts'
+import { brokerHeartbeat } from './brokers/broker-heartbeat.ts'
 import {
   registerBroker,
   registerController,
   unregisterBroker,
   unregisterController,
-} from './brokers/registration.js'
-import type { ControllerApi, ControllerApis } from './channel.js'
-import { alterConfigs, incrementalAlterConfigs } from './configs/alter-configs.js'
-import { alterUserScramCredentials } from './credentials/alter-user-scram-credentials.js'
+} from './brokers/registration.ts'
+import type { ControllerApi, ControllerApis } from './channel.ts'
+import { alterConfigs, incrementalAlterConfigs } from './configs/alter-configs.ts'
+import { alterUserScramCredentials } from './credentials/alter-user-scram-credentials.ts'
 import {
   createDelegationToken,
   expireDelegationToken,
   renewDelegationToken,
-} from './credentials/delegation-tokens.js'
-import type { Decide } from './decision.js'
-import { electLeaders } from './elections.js'
-import { alterClientQuotas } from './quotas/alter-client-quotas.js'
-import { alterPartition } from './topics/alter-partition.js'
+} from './credentials/delegation-tokens.ts'
+import type { Decide } from './decision.ts'
+import { electLeaders } from './elections.ts'
+import { alterClientQuotas } from './quotas/alter-client-quotas.ts'
+import { alterPartition } from './topics/alter-partition.ts'
 import {
   alterPartitionReassignments,
   listPartitionReassignments,
-} from './topics/alter-partition-reassignments.js'
-import { assignReplicasToDirs } from './topics/assign-replicas-to-dirs.js'
-import { createPartitions } from './topics/create-partitions.js'
-import { createTopics } from './topics/create-topics.js'
-import { deleteTopics } from './topics/delete-topics.js'
-import { updateFeatures } from './update-features.js'
+} from './topics/alter-partition-reassignments.ts'
+import { assignReplicasToDirs } from './topics/assign-replicas-to-dirs.ts'
+import { createPartitions } from './topics/create-partitions.ts'
+import { createTopics } from './topics/create-topics.ts'
+import { deleteTopics } from './topics/delete-topics.ts'
+import { updateFeatures } from './update-features.ts'
 
 export type DecideApi<A extends ControllerApi> = Decide<ControllerApis[A][0], ControllerApis[A][1]>
 

@@ -1,16 +1,16 @@
-import type { NewRecord } from '../metadata/record.js'
-import { NO_LEADER, type PartitionImage, type TopicImage } from '../metadata/topic.js'
-import { ErrorCode, KafkaError } from '../protocol/errors.js'
-import type { ElectLeadersRequest, ElectLeadersResponse } from '../protocol/schema/elect-leaders.js'
-import { errorOf } from './api-error.js'
+import type { NewRecord } from '../metadata/record.ts'
+import { NO_LEADER, type PartitionImage, type TopicImage } from '../metadata/topic.ts'
+import { ErrorCode, KafkaError } from '../protocol/errors.ts'
+import type { ElectLeadersRequest, ElectLeadersResponse } from '../protocol/schema/elect-leaders.ts'
+import { errorOf } from './api-error.ts'
 import {
   type Decision,
   type DecisionContext,
   type PeriodicDecision,
   requireBounded,
-} from './decision.js'
-import { acceptableLeader, isLeaderless, leadershipRules } from './topics/leadership.js'
-import { partitionChange } from './topics/partition-change.js'
+} from './decision.ts'
+import { acceptableLeader, isLeaderless, leadershipRules } from './topics/leadership.ts'
+import { partitionChange } from './topics/partition-change.ts'
 
 /** `org.apache.kafka.common.ElectionType` */
 export const ElectionType = {

@@ -1,7 +1,7 @@
-import { type Handler, handler } from '../network/handler.js'
-import { ApiKey } from '../protocol/api-keys.js'
-import { apis } from '../protocol/apis.js'
-import type { ControllerApi, ControllerChannel, ControllerResponse } from './channel.js'
+import { type Handler, handler } from '../network/handler.ts'
+import { ApiKey } from '../protocol/api-keys.ts'
+import { apis } from '../protocol/apis.ts'
+import type { ControllerApi, ControllerChannel, ControllerResponse } from './channel.ts'
 
 /** The inter-node controller APIs, each with the other fields of its error response. */
 const ERROR_FIELDS = {

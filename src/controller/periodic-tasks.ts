@@ -1,8 +1,8 @@
-import type { Clock, Timer } from '../env/time/clock.js'
-import type { BrokerConfig } from '../metadata/config/broker-config.js'
-import { removeExpiredTokens } from './credentials/delegation-tokens.js'
-import type { DecisionContext, PeriodicDecision } from './decision.js'
-import { balanceLeaders, electUncleanLeaders } from './elections.js'
+import type { Clock, Timer } from '../env/time/clock.ts'
+import type { BrokerConfig } from '../metadata/config/broker-config.ts'
+import { removeExpiredTokens } from './credentials/delegation-tokens.ts'
+import type { DecisionContext, PeriodicDecision } from './decision.ts'
+import { balanceLeaders, electUncleanLeaders } from './elections.ts'
 
 interface PeriodicTask {
   readonly intervalMs: number
@@ -42,13 +42,17 @@ function tasksOf(config: BrokerConfig): PeriodicTask[] {
 /** Runs the active controller's periodic tasks (Kafka's `PeriodicTaskControlManager`). */
 export class PeriodicTasks {
   readonly #timers = new Map<PeriodicTask, Timer>()
+  private readonly clock: Clock
+  private readonly perform: (decide: PeriodicTask['decide']) => boolean
 
   /** @param perform applies a decision and returns whether work remains */
   constructor(
     config: BrokerConfig,
-    private readonly clock: Clock,
-    private readonly perform: (decide: PeriodicTask['decide']) => boolean,
+    clock: Clock,
+    perform: (decide: PeriodicTask['decide']) => boolean,
   ) {
+    this.clock = clock
+    this.perform = perform
     for (const task of tasksOf(config)) this.#schedule(task, task.intervalMs)
   }
 

@@ -1,28 +1,28 @@
-import { sendEnveloped } from '../client/envelope.js'
-import { LATEST_VERSION } from '../client/node-client.js'
-import { NodeClients } from '../client/node-clients.js'
-import type { SocketTransport, SocketTransportOptions } from '../client/socket-transport.js'
-import { type NetworkAddress, NetworkError } from '../env/net/network.js'
-import type { MetadataPublisher } from '../metadata/loader.js'
-import type { MetadataProgress } from '../metadata/metadata-progress.js'
-import { ApiKey } from '../protocol/api-keys.js'
-import { apis } from '../protocol/apis.js'
-import { ErrorCode, KafkaError } from '../protocol/errors.js'
-import { METADATA_TOPIC } from '../protocol/metadata-topic.js'
+import { sendEnveloped } from '../client/envelope.ts'
+import { LATEST_VERSION } from '../client/node-client.ts'
+import { NodeClients } from '../client/node-clients.ts'
+import type { SocketTransport, SocketTransportOptions } from '../client/socket-transport.ts'
+import { type NetworkAddress, NetworkError } from '../env/net/network.ts'
+import type { MetadataPublisher } from '../metadata/loader.ts'
+import type { MetadataProgress } from '../metadata/metadata-progress.ts'
+import { ApiKey } from '../protocol/api-keys.ts'
+import { apis } from '../protocol/apis.ts'
+import { ErrorCode, KafkaError } from '../protocol/errors.ts'
+import { METADATA_TOPIC } from '../protocol/metadata-topic.ts'
 import {
   DescribeQuorumRequest,
   DescribeQuorumResponse,
-} from '../protocol/schema/describe-quorum.js'
-import { type LeaderAndEpoch, NO_LEADER } from '../raft/client.js'
-import { Mutex } from '../util/mutex.js'
+} from '../protocol/schema/describe-quorum.ts'
+import { type LeaderAndEpoch, NO_LEADER } from '../raft/client.ts'
+import { Mutex } from '../util/mutex.ts'
 import type {
   ControllerApi,
   ControllerChannel,
   ControllerRequest,
   ControllerRequestContext,
   ControllerResponse,
-} from './channel.js'
-import { throttleAtLeast } from './quotas/client-mutations.js'
+} from './channel.ts'
+import { throttleAtLeast } from './quotas/client-mutations.ts'
 
 export interface QuorumChannelOptions extends SocketTransportOptions {
   /** This node's replica of the metadata log, which knows the current leader. */

@@ -1,41 +1,41 @@
-import { throttledWarnings } from '../env/log-rate-limiter.js'
-import type { Logger } from '../env/logger.js'
-import type { Random } from '../env/random.js'
-import { type Clock, pause, type Timer } from '../env/time/clock.js'
-import { bootstrapRecords } from '../metadata/bootstrap.js'
-import type { BrokerConfig } from '../metadata/config/broker-config.js'
-import type { MetadataDelta } from '../metadata/delta.js'
-import type { MetadataImage } from '../metadata/image.js'
-import type { MetadataLoader, MetadataPublisher } from '../metadata/loader.js'
-import type { NewRecord } from '../metadata/record.js'
-import { failureFields } from '../network/failure-fields.js'
-import { ErrorCode, KafkaError } from '../protocol/errors.js'
-import { type LeaderAndEpoch, NO_LEADER, NotLeaderError, type RaftClient } from '../raft/client.js'
-import { THIS_NODE } from '../security/authorizer.js'
-import type { MutationQuota } from '../security/quota/mutation-quota.js'
-import { CommitQueue } from '../storage/log/commit-queue.js'
-import { isError } from '../util/realms.js'
+import { throttledWarnings } from '../env/log-rate-limiter.ts'
+import type { Logger } from '../env/logger.ts'
+import type { Random } from '../env/random.ts'
+import { type Clock, pause, type Timer } from '../env/time/clock.ts'
+import { bootstrapRecords } from '../metadata/bootstrap.ts'
+import type { BrokerConfig } from '../metadata/config/broker-config.ts'
+import type { MetadataDelta } from '../metadata/delta.ts'
+import type { MetadataImage } from '../metadata/image.ts'
+import type { MetadataLoader, MetadataPublisher } from '../metadata/loader.ts'
+import type { NewRecord } from '../metadata/record.ts'
+import { failureFields } from '../network/failure-fields.ts'
+import { ErrorCode, KafkaError } from '../protocol/errors.ts'
+import { type LeaderAndEpoch, NO_LEADER, NotLeaderError, type RaftClient } from '../raft/client.ts'
+import { THIS_NODE } from '../security/authorizer.ts'
+import type { MutationQuota } from '../security/quota/mutation-quota.ts'
+import { CommitQueue } from '../storage/log/commit-queue.ts'
+import { isError } from '../util/realms.ts'
 import {
   ActiveController,
   activationRecords,
   type EncodedRecord,
   toEncodedRecord,
-} from './active-controller.js'
-import { fence } from './brokers/broker-fencing.js'
+} from './active-controller.ts'
+import { fence } from './brokers/broker-fencing.ts'
 import type {
   ControllerApi,
   ControllerChannel,
   ControllerRequest,
   ControllerRequestContext,
   ControllerResponse,
-} from './channel.js'
-import { RESTORE_CLIENT_ID } from './channel.js'
-import type { Decision, DecisionContext, QuorumView } from './decision.js'
-import { type DecideApi, type DecidedApi, decisions, type VoterApi } from './decisions.js'
-import { allowsUncleanElections, electUncleanLeaders } from './elections.js'
-import { PeriodicTasks } from './periodic-tasks.js'
-import { mutationsOf, throttleAtLeast } from './quotas/client-mutations.js'
-import type { TopicRules } from './rules/topic-rules.js'
+} from './channel.ts'
+import { RESTORE_CLIENT_ID } from './channel.ts'
+import type { Decision, DecisionContext, QuorumView } from './decision.ts'
+import { type DecideApi, type DecidedApi, decisions, type VoterApi } from './decisions.ts'
+import { allowsUncleanElections, electUncleanLeaders } from './elections.ts'
+import { PeriodicTasks } from './periodic-tasks.ts'
+import { mutationsOf, throttleAtLeast } from './quotas/client-mutations.ts'
+import type { TopicRules } from './rules/topic-rules.ts'
 
 /** Maximum number of requests waiting for a commit. Further requests get a retriable error. */
 const MAX_PENDING_REQUESTS = 10_000

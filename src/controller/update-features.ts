@@ -1,16 +1,16 @@
-import { ConfigResourceType } from '../metadata/config/resource.js'
-import { KRAFT_VERSION, METADATA_VERSION, supportedFeatures } from '../metadata/features.js'
-import type { MetadataImage } from '../metadata/image.js'
-import type { NewRecord } from '../metadata/record.js'
-import { recordVersions } from '../metadata/record-versions.js'
-import { ErrorCode, KafkaError } from '../protocol/errors.js'
-import { bucketsOfGrownMap, inHashOrder, javaHashCode } from '../protocol/java/hash.js'
+import { ConfigResourceType } from '../metadata/config/resource.ts'
+import { KRAFT_VERSION, METADATA_VERSION, supportedFeatures } from '../metadata/features.ts'
+import type { MetadataImage } from '../metadata/image.ts'
+import type { NewRecord } from '../metadata/record.ts'
+import { recordVersions } from '../metadata/record-versions.ts'
+import { ErrorCode, KafkaError } from '../protocol/errors.ts'
+import { bucketsOfGrownMap, inHashOrder, javaHashCode } from '../protocol/java/hash.ts'
 import type {
   UpdateFeaturesRequest,
   UpdateFeaturesResponse,
-} from '../protocol/schema/update-features.js'
-import { toApiError } from './api-error.js'
-import type { Decision, DecisionContext } from './decision.js'
+} from '../protocol/schema/update-features.ts'
+import { toApiError } from './api-error.ts'
+import type { Decision, DecisionContext } from './decision.ts'
 
 /** `FeatureUpdate.UpgradeType`. */
 const UpgradeType = { UPGRADE: 1, SAFE_DOWNGRADE: 2, UNSAFE_DOWNGRADE: 3 } as const

@@ -1,4 +1,4 @@
-import { javaHashCode } from '../protocol/java/hash.js'
+import { javaHashCode } from '../protocol/java/hash.ts'
 
 /**
  * Returns the partition of a coordinator's topic for a key: Kafka's `Utils.abs` of the key's Java

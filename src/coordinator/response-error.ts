@@ -1,4 +1,4 @@
-import { ErrorCode, errorName, KafkaError } from '../protocol/errors.js'
+import { ErrorCode, errorName, KafkaError } from '../protocol/errors.ts'
 
 /**
  * Maps an append error to one that makes clients retry or look up the coordinator again (Kafka's

@@ -1,5 +1,5 @@
-import type { Logger } from './logger.js'
-import type { Clock } from './time/clock.js'
+import type { Logger } from './logger.ts'
+import type { Clock } from './time/clock.ts'
 
 export interface LogRateLimits {
   /** Each distinct message is logged at most once in this period. */
@@ -19,11 +19,13 @@ export class LogRateLimiter {
   readonly #logged = new Set<string>()
   #periodStartMs = Number.NEGATIVE_INFINITY
   #suppressed = 0
+  private readonly clock: Clock
+  private readonly limits: LogRateLimits
 
-  constructor(
-    private readonly clock: Clock,
-    private readonly limits: LogRateLimits,
-  ) {}
+  constructor(clock: Clock, limits: LogRateLimits) {
+    this.clock = clock
+    this.limits = limits
+  }
 
   /**
    * @param textOf returns the text that identifies duplicates; not called once the period's limit is reached

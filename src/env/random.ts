@@ -1,4 +1,4 @@
-import { randomBytes } from './crypto.js'
+import { randomBytes } from './crypto.ts'
 
 /** A source of randomness. It is injected so that a simulation can repeat a run from its seed. */
 export interface Random {

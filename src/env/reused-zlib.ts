@@ -1,6 +1,6 @@
 import zlib from 'node:zlib'
-import { RUNTIME } from './process/runtime.js'
-import type { Duplex } from './zlib.js'
+import { RUNTIME } from './process/runtime.ts'
+import type { Duplex } from './zlib.ts'
 
 /** The undocumented members with which Node implements `gunzipSync` and `zstdDecompressSync`. */
 interface ZlibStream extends Duplex {

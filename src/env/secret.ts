@@ -1,4 +1,4 @@
-import { createHash, timingSafeEqual } from './crypto.js'
+import { createHash, timingSafeEqual } from './crypto.ts'
 
 const digest = (secret: string | Buffer): Buffer => createHash('sha256').update(secret).digest()
 

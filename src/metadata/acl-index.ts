@@ -1,4 +1,4 @@
-import type { RecordData } from './record.js'
+import type { RecordData } from './record.ts'
 
 /** An access control entry in record form, with Kafka's numeric enum codes. */
 export type Acl = RecordData<'AccessControlEntryRecord'>

@@ -1,8 +1,8 @@
-import { ConfigResourceType } from './config/resource.js'
-import { isElrEnabled } from './features.js'
-import { bootstrapLevels } from './metadata-versions.js'
-import type { NewRecord } from './record.js'
-import { recordVersions } from './record-versions.js'
+import { ConfigResourceType } from './config/resource.ts'
+import { isElrEnabled } from './features.ts'
+import { bootstrapLevels } from './metadata-versions.ts'
+import type { NewRecord } from './record.ts'
+import { recordVersions } from './record-versions.ts'
 
 /** Returns the contents of `bootstrap.checkpoint` for a newly formatted directory: the feature levels. */
 export function bootstrapRecords(

@@ -1,6 +1,6 @@
-import type { BrokerRegistration, ControllerRegistration, VersionRange } from './cluster.js'
-import type { NewRecord, RecordData } from './record.js'
-import type { RecordVersions } from './record-versions.js'
+import type { BrokerRegistration, ControllerRegistration, VersionRange } from './cluster.ts'
+import type { NewRecord, RecordData } from './record.ts'
+import type { RecordVersions } from './record-versions.ts'
 
 interface FeatureRecord {
   readonly name: string

@@ -1,6 +1,6 @@
-import type { ConfigResourceType } from './config/resource.js'
-import type { MetadataDelta, PartitionChange } from './delta.js'
-import type { TopicImage } from './topic.js'
+import type { ConfigResourceType } from './config/resource.ts'
+import type { MetadataDelta, PartitionChange } from './delta.ts'
+import type { TopicImage } from './topic.ts'
 
 interface TopicChange {
   /** The topic before the first change; undefined if it did not exist. */

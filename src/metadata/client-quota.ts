@@ -1,5 +1,5 @@
-import { javaHashCode } from '../protocol/java/hash.js'
-import type { SecurityImage } from './image.js'
+import { javaHashCode } from '../protocol/java/hash.ts'
+import type { SecurityImage } from './image.ts'
 
 export const QuotaEntityType = { USER: 'user', CLIENT_ID: 'client-id', IP: 'ip' } as const
 

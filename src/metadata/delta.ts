@@ -1,5 +1,5 @@
-import type { ConfigResourceType } from './config/resource.js'
-import type { PartitionImage, TopicImage } from './topic.js'
+import type { ConfigResourceType } from './config/resource.ts'
+import type { PartitionImage, TopicImage } from './topic.ts'
 
 /** One partition before and after; `before` is undefined for a new one, `after` for a deleted one. */
 export interface PartitionChange {

@@ -1,4 +1,4 @@
-import type { VersionRange } from './cluster.js'
+import type { VersionRange } from './cluster.ts'
 
 export const METADATA_VERSION = 'metadata.version'
 /** The feature that enables the consumer rebalance protocol at level 1 (KIP-848). */

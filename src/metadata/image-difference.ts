@@ -1,7 +1,7 @@
-import { ConfigResourceType } from './config/resource.js'
-import type { MetadataDelta, PartitionChange } from './delta.js'
-import type { MetadataImage } from './image.js'
-import type { TopicImage } from './topic.js'
+import { ConfigResourceType } from './config/resource.ts'
+import type { MetadataDelta, PartitionChange } from './delta.ts'
+import type { MetadataImage } from './image.ts'
+import type { TopicImage } from './topic.ts'
 
 /** Computes the delta between two images, for use when a snapshot replaces the whole image. */
 export function imageDifference(before: MetadataImage, after: MetadataImage): MetadataDelta {

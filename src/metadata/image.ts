@@ -1,8 +1,8 @@
-import type { AclIndex } from './acl-index.js'
-import type { BrokerRegistration, ControllerRegistration } from './cluster.js'
-import type { ConfigResourceType } from './config/resource.js'
-import type { RecordData } from './record.js'
-import type { TopicImage } from './topic.js'
+import type { AclIndex } from './acl-index.ts'
+import type { BrokerRegistration, ControllerRegistration } from './cluster.ts'
+import type { ConfigResourceType } from './config/resource.ts'
+import type { RecordData } from './record.ts'
+import type { TopicImage } from './topic.ts'
 
 /** The position in the metadata log up to which an image has been replayed. */
 export interface MetadataProvenance {

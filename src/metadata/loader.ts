@@ -1,12 +1,12 @@
-import type { Logger } from '../env/logger.js'
-import type { CommittedBatch, LeaderAndEpoch, RaftListener, Snapshot } from '../raft/client.js'
-import { isError } from '../util/realms.js'
-import type { MetadataDelta } from './delta.js'
-import type { MetadataImage } from './image.js'
-import { imageDifference } from './image-difference.js'
-import { MetadataState } from './metadata-state.js'
-import { decodeRecord, type MetadataRecord } from './record.js'
-import { TransactionReplay } from './transaction-replay.js'
+import type { Logger } from '../env/logger.ts'
+import type { CommittedBatch, LeaderAndEpoch, RaftListener, Snapshot } from '../raft/client.ts'
+import { isError } from '../util/realms.ts'
+import type { MetadataDelta } from './delta.ts'
+import type { MetadataImage } from './image.ts'
+import { imageDifference } from './image-difference.ts'
+import { MetadataState } from './metadata-state.ts'
+import { decodeRecord, type MetadataRecord } from './record.ts'
+import { TransactionReplay } from './transaction-replay.ts'
 
 /**
  * Receives metadata updates (Kafka's `MetadataPublisher`). Publishers are called in log order, one at a time,
@@ -47,8 +47,10 @@ export class MetadataLoader implements RaftListener {
   #reached = -1
   readonly #publishers: MetadataPublisher[] = []
   readonly #expected = new WeakMap<readonly Buffer[], readonly MetadataRecord[]>()
+  private readonly options: MetadataLoaderOptions
 
-  constructor(private readonly options: MetadataLoaderOptions) {
+  constructor(options: MetadataLoaderOptions) {
+    this.options = options
     this.#state = new MetadataState(options.clusterId, options.keepsRemovedConfigs)
     this.#replay = new TransactionReplay(this.#state)
   }

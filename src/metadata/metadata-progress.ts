@@ -1,5 +1,5 @@
-import type { Clock } from '../env/time/clock.js'
-import type { MetadataPublisher } from './loader.js'
+import type { Clock } from '../env/time/clock.ts'
+import type { MetadataPublisher } from './loader.ts'
 
 interface Waiting {
   readonly endOffset: number
@@ -10,9 +10,12 @@ interface Waiting {
 export class MetadataProgress implements MetadataPublisher {
   #endOffset = -1
   readonly #waiting = new Set<Waiting>()
+  private readonly clock: Clock
 
   /** @param clock the pacing clock */
-  constructor(private readonly clock: Clock) {}
+  constructor(clock: Clock) {
+    this.clock = clock
+  }
 
   onMetadataUpdate(): void {}
 

@@ -1,15 +1,15 @@
-import { brokerOf, controllerOf, mergeBroker } from './broker-record.js'
-import { ChangeTracker } from './change-tracker.js'
-import type { BrokerRegistration, ControllerRegistration } from './cluster.js'
-import { removedTopicConfigs } from './config/release-configs.js'
-import { ConfigResourceType } from './config/resource.js'
-import type { MetadataDelta } from './delta.js'
-import { unsupportedLevel } from './features.js'
-import type { MetadataImage, MetadataProvenance } from './image.js'
-import { mergePartition, partitionOf } from './partition-record.js'
-import { type MetadataRecord, type RecordData, UnsupportedMetadataError } from './record.js'
-import { SecurityState } from './security-state.js'
-import type { PartitionImage, TopicImage } from './topic.js'
+import { brokerOf, controllerOf, mergeBroker } from './broker-record.ts'
+import { ChangeTracker } from './change-tracker.ts'
+import type { BrokerRegistration, ControllerRegistration } from './cluster.ts'
+import { removedTopicConfigs } from './config/release-configs.ts'
+import { ConfigResourceType } from './config/resource.ts'
+import type { MetadataDelta } from './delta.ts'
+import { unsupportedLevel } from './features.ts'
+import type { MetadataImage, MetadataProvenance } from './image.ts'
+import { mergePartition, partitionOf } from './partition-record.ts'
+import { type MetadataRecord, type RecordData, UnsupportedMetadataError } from './record.ts'
+import { SecurityState } from './security-state.ts'
+import type { PartitionImage, TopicImage } from './topic.ts'
 
 type MutableTopic = TopicImage & { readonly partitions: Map<number, PartitionImage> }
 
@@ -40,16 +40,16 @@ export class MetadataState implements MetadataImage {
   readonly #changes = new ChangeTracker()
   /** Topic objects created since the last delta. They are unpublished, so they can be modified in place. */
   readonly #drafts = new Map<string, MutableTopic>()
+  readonly clusterId: string
+  private readonly keepsRemovedConfigs
 
   /**
    * @param keepsRemovedConfigs whether to apply the topic configs that Apache Kafka 4 ignores
    * @param from the state to copy; it is not modified
    */
-  constructor(
-    readonly clusterId: string,
-    private readonly keepsRemovedConfigs = false,
-    from?: MetadataState,
-  ) {
+  constructor(clusterId: string, keepsRemovedConfigs = false, from?: MetadataState) {
+    this.clusterId = clusterId
+    this.keepsRemovedConfigs = keepsRemovedConfigs
     this.security = new SecurityState(from?.security)
     if (!from) return
     for (const [name, level] of from.features) this.features.set(name, level)

@@ -3,7 +3,7 @@ import {
   METADATA_VERSION,
   supportedFeatures,
   TRANSACTION_VERSION,
-} from './features.js'
+} from './features.ts'
 
 /** The level of the first entry in `NAMES`, which lists the names of Kafka's `MetadataVersion` in order. */
 const FIRST_LEVEL = 7

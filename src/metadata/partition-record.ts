@@ -1,8 +1,8 @@
-import { ZERO_UUID } from '../protocol/codec/index.js'
-import type { BrokerRegistration } from './cluster.js'
-import type { NewRecord, RecordData } from './record.js'
-import type { RecordVersions } from './record-versions.js'
-import type { PartitionImage } from './topic.js'
+import { ZERO_UUID } from '../protocol/codec/index.ts'
+import type { BrokerRegistration } from './cluster.ts'
+import type { NewRecord, RecordData } from './record.ts'
+import type { RecordVersions } from './record-versions.ts'
+import type { PartitionImage } from './topic.ts'
 
 /** The `leader` value in a PartitionChangeRecord that means "unchanged". */
 export const NO_LEADER_CHANGE = -2

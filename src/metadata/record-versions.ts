@@ -1,4 +1,4 @@
-import { METADATA_VERSION } from './features.js'
+import { METADATA_VERSION } from './features.ts'
 
 /** The record versions that every node in the cluster can read. */
 export interface RecordVersions {

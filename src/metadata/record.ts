@@ -7,8 +7,8 @@ import {
   includes,
   Reader,
   Writer,
-} from '../protocol/codec/index.js'
-import * as schemas from '../protocol/schema/metadata-records.js'
+} from '../protocol/codec/index.ts'
+import * as schemas from '../protocol/schema/metadata-records.ts'
 
 /** The module exports only record schemas. */
 type Schemas = typeof schemas

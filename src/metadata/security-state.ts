@@ -1,7 +1,7 @@
-import { AclIndex } from './acl-index.js'
-import { entityKey, quotaEntity } from './client-quota.js'
-import type { SecurityImage } from './image.js'
-import type { MetadataRecord, RecordData } from './record.js'
+import { AclIndex } from './acl-index.ts'
+import { entityKey, quotaEntity } from './client-quota.ts'
+import type { SecurityImage } from './image.ts'
+import type { MetadataRecord, RecordData } from './record.ts'
 
 const quotaKey = ({ entity, key }: RecordData<'ClientQuotaRecord'>): string =>
   `${entityKey(quotaEntity(entity))} ${key}`

@@ -1,12 +1,12 @@
-import type { Logger } from '../env/logger.js'
-import { type Clock, pause, type Timer } from '../env/time/clock.js'
-import { HEADER_SIZE } from '../protocol/records/batch.js'
-import type { CommittedBatch, RaftClient } from '../raft/client.js'
-import type { MetadataDelta } from './delta.js'
-import type { MetadataImage } from './image.js'
-import type { MetadataPublisher } from './loader.js'
-import { encodeRecord } from './record.js'
-import { snapshotRecords } from './snapshot-records.js'
+import type { Logger } from '../env/logger.ts'
+import { type Clock, pause, type Timer } from '../env/time/clock.ts'
+import { HEADER_SIZE } from '../protocol/records/batch.ts'
+import type { CommittedBatch, RaftClient } from '../raft/client.ts'
+import type { MetadataDelta } from './delta.ts'
+import type { MetadataImage } from './image.ts'
+import type { MetadataPublisher } from './loader.ts'
+import { encodeRecord } from './record.ts'
+import { snapshotRecords } from './snapshot-records.ts'
 
 /** Kafka's `RecordsBatchWriter.MAX_RECORDS_PER_BATCH`. */
 const RECORDS_PER_BATCH = 1024
@@ -36,8 +36,10 @@ export class SnapshotGenerator implements MetadataPublisher {
   #closed = false
   /** The log end offset at startup, until a later record has been replayed. */
   #startupEndOffset: number | undefined
+  private readonly options: SnapshotGeneratorOptions
 
-  constructor(private readonly options: SnapshotGeneratorOptions) {
+  constructor(options: SnapshotGeneratorOptions) {
+    this.options = options
     this.#startupEndOffset = options.raft.logEndOffset
   }
 

@@ -1,10 +1,10 @@
-import { brokerRecord, controllerRecord } from './broker-record.js'
-import { ConfigResourceType } from './config/resource.js'
-import { METADATA_VERSION } from './features.js'
-import type { MetadataImage } from './image.js'
-import { partitionRecord } from './partition-record.js'
-import type { NewRecord } from './record.js'
-import { recordVersions } from './record-versions.js'
+import { brokerRecord, controllerRecord } from './broker-record.ts'
+import { ConfigResourceType } from './config/resource.ts'
+import { METADATA_VERSION } from './features.ts'
+import type { MetadataImage } from './image.ts'
+import { partitionRecord } from './partition-record.ts'
+import type { NewRecord } from './record.ts'
+import { recordVersions } from './record-versions.ts'
 
 /**
  * Yields the records of an image in the order of Kafka's `MetadataImage.write`. The metadata version comes

@@ -1,4 +1,4 @@
-import { ErrorCode, KafkaError } from '../protocol/errors.js'
+import { ErrorCode, KafkaError } from '../protocol/errors.ts'
 
 const MAX_LENGTH = 249
 

@@ -1,5 +1,5 @@
-import { InvalidMetadataError, type MetadataState } from './metadata-state.js'
-import type { MetadataRecord } from './record.js'
+import { InvalidMetadataError, type MetadataState } from './metadata-state.ts'
+import type { MetadataRecord } from './record.ts'
 
 /**
  * Replays records into a state. Records in a metadata transaction (KIP-868) are buffered until it ends, and
@@ -7,8 +7,11 @@ import type { MetadataRecord } from './record.js'
  */
 export class TransactionReplay {
   #pending: MetadataRecord[] | undefined
+  private readonly state: MetadataState
 
-  constructor(private readonly state: MetadataState) {}
+  constructor(state: MetadataState) {
+    this.state = state
+  }
 
   /** Whether a transaction is open. */
   get inTransaction(): boolean {

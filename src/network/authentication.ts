@@ -1,6 +1,6 @@
-import type { TlsServer } from '../env/net/tls.js'
-import type { RequestDispatcher } from './dispatcher.js'
-import type { Peer } from './handler.js'
+import type { TlsServer } from '../env/net/tls.ts'
+import type { RequestDispatcher } from './dispatcher.ts'
+import type { Peer } from './handler.ts'
 
 /** How a listener authenticates its clients. Empty for a PLAINTEXT listener. */
 export interface ListenerAuthentication {

@@ -1,7 +1,7 @@
-import { decode, encodeToBuffer } from '../protocol/codec/index.js'
-import { ErrorCode, KafkaError } from '../protocol/errors.js'
-import { DefaultPrincipalData } from '../protocol/schema/principal.js'
-import { principalParts, principalText } from './principal.js'
+import { decode, encodeToBuffer } from '../protocol/codec/index.ts'
+import { ErrorCode, KafkaError } from '../protocol/errors.ts'
+import { DefaultPrincipalData } from '../protocol/schema/principal.ts'
+import { principalParts, principalText } from './principal.ts'
 
 /** An authenticated principal. */
 export interface Identity {

@@ -1,7 +1,7 @@
-import type { NetworkSocket } from '../env/net/network.js'
-import type { Clock, Timer } from '../env/time/clock.js'
-import { SampledRate } from '../util/sampled-rate.js'
-import type { ServerLimits } from './connection-limits.js'
+import type { NetworkSocket } from '../env/net/network.ts'
+import type { Clock, Timer } from '../env/time/clock.ts'
+import { SampledRate } from '../util/sampled-rate.ts'
+import type { ServerLimits } from './connection-limits.ts'
 
 /** Maximum number of connections per listener that wait for admission. Further ones are closed immediately. */
 const MAX_WAITING = 50
@@ -45,8 +45,11 @@ export class ConnectionAdmission {
   readonly #rate = new SampledRate()
   readonly #throttled = new Map<NetworkSocket, Timer>()
   #open = 0
+  private readonly options: AdmissionOptions
 
-  constructor(private readonly options: AdmissionOptions) {}
+  constructor(options: AdmissionOptions) {
+    this.options = options
+  }
 
   enter(socket: NetworkSocket, listener: string): void {
     const queue = this.#queueOf(listener)

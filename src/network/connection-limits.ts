@@ -1,4 +1,4 @@
-import type { QuotaWindow } from '../util/sampled-rate.js'
+import type { QuotaWindow } from '../util/sampled-rate.ts'
 
 /** Limits on a server's connections and their memory. The names are Kafka's settings. */
 export interface ServerLimits {

@@ -1,20 +1,20 @@
-import type { DiskError } from '../env/disk/disk.js'
-import type { NetworkError, NetworkSocket, SocketListener } from '../env/net/network.js'
-import type { Timer } from '../env/time/clock.js'
-import type { Scheduler } from '../env/time/scheduler.js'
-import type { BufferPool } from '../util/buffer-pool.js'
-import { isPromise } from '../util/is-promise.js'
-import { Queue } from '../util/queue.js'
-import type { FrameDispatcher, SaslAuthenticator } from './authentication.js'
-import type { ServerLimits } from './connection-limits.js'
-import { MALFORMED, type Reply, type RequestDispatcher } from './dispatcher.js'
-import { foreignProtocolCode } from './foreign-protocol.js'
-import type { FrameListener } from './frame-listener.js'
-import { FrameError, FrameReader } from './frame-reader.js'
-import type { Peer } from './handler.js'
-import type { LargeRequestReader, LargeRequests } from './large-requests.js'
-import { type MalformedLog, mayLackSizePrefix, type SuspectRequest } from './malformed-log.js'
-import type { RefusalCode } from './refusal-code.js'
+import type { DiskError } from '../env/disk/disk.ts'
+import type { NetworkError, NetworkSocket, SocketListener } from '../env/net/network.ts'
+import type { Timer } from '../env/time/clock.ts'
+import type { Scheduler } from '../env/time/scheduler.ts'
+import type { BufferPool } from '../util/buffer-pool.ts'
+import { isPromise } from '../util/is-promise.ts'
+import { Queue } from '../util/queue.ts'
+import type { FrameDispatcher, SaslAuthenticator } from './authentication.ts'
+import type { ServerLimits } from './connection-limits.ts'
+import { MALFORMED, type Reply, type RequestDispatcher } from './dispatcher.ts'
+import { foreignProtocolCode } from './foreign-protocol.ts'
+import type { FrameListener } from './frame-listener.ts'
+import { FrameError, FrameReader } from './frame-reader.ts'
+import type { Peer } from './handler.ts'
+import type { LargeRequestReader, LargeRequests } from './large-requests.ts'
+import { type MalformedLog, mayLackSizePrefix, type SuspectRequest } from './malformed-log.ts'
+import type { RefusalCode } from './refusal-code.ts'
 
 /** Time that a client gets to close its side after the server has ended the connection, in ms. */
 const LINGER_MS = 500
@@ -107,13 +107,14 @@ export class Connection implements SocketListener, LargeRequestReader {
   #throttle: Timer | undefined
   /** Runs from the moment the server ends its side of the connection. */
   #linger: Timer | undefined
+  readonly peer: Peer
+  private readonly socket: NetworkSocket
+  private readonly owner: ConnectionOwner
 
-  constructor(
-    readonly peer: Peer,
-    private readonly socket: NetworkSocket,
-    private readonly owner: ConnectionOwner,
-    sasl?: SaslAuthenticator,
-  ) {
+  constructor(peer: Peer, socket: NetworkSocket, owner: ConnectionOwner, sasl?: SaslAuthenticator) {
+    this.peer = peer
+    this.socket = socket
+    this.owner = owner
     this.lastActiveMs = owner.monotonicMs()
     const { requestMaxBytes } = owner.limits
     const maxBytes = sasl?.maxReceiveBytes ?? requestMaxBytes

@@ -1,24 +1,24 @@
-import type { Chunk } from '../env/disk/disk.js'
-import type { Logger } from '../env/logger.js'
-import { ApiKey, apiName } from '../protocol/api-keys.js'
-import { readInt16 } from '../protocol/big-endian.js'
+import type { Chunk } from '../env/disk/disk.ts'
+import type { Logger } from '../env/logger.ts'
+import { ApiKey, apiName } from '../protocol/api-keys.ts'
+import { readInt16 } from '../protocol/big-endian.ts'
 import {
   decodeRequestHeader,
   isLibrdkafkaPadding,
   type RequestHeader,
   writeResponse,
-} from '../protocol/codec/headers.js'
+} from '../protocol/codec/headers.ts'
 import {
   type Decoded,
   DecodeError,
   decode,
   includes,
   type Versions,
-} from '../protocol/codec/index.js'
-import { ErrorCode, KafkaError } from '../protocol/errors.js'
-import { credentialsOffset, withoutLengths } from '../protocol/mistakes/credentials.js'
-import { isPromise } from '../util/is-promise.js'
-import { isRangeError } from '../util/realms.js'
+} from '../protocol/codec/index.ts'
+import { ErrorCode, KafkaError } from '../protocol/errors.ts'
+import { credentialsOffset, withoutLengths } from '../protocol/mistakes/credentials.ts'
+import { isPromise } from '../util/is-promise.ts'
+import { isRangeError } from '../util/realms.ts'
 import {
   addRejection,
   CLOSE_CONNECTION,
@@ -29,13 +29,13 @@ import {
   type Peer,
   PooledResponse,
   type RequestContext,
-} from './handler.js'
-import { type Exchange, InterceptorChain, type RequestInterceptor } from './interceptor.js'
-import type { RequestQuotas } from './quotas.js'
-import type { RefusalCode } from './refusal-code.js'
-import type { RequestObserver } from './request-observer.js'
-import { asKafkaError } from './unexpected-error.js'
-import { listedApis, servedVersions } from './versions.js'
+} from './handler.ts'
+import { type Exchange, InterceptorChain, type RequestInterceptor } from './interceptor.ts'
+import type { RequestQuotas } from './quotas.ts'
+import type { RefusalCode } from './refusal-code.ts'
+import type { RequestObserver } from './request-observer.ts'
+import { asKafkaError } from './unexpected-error.ts'
+import { listedApis, servedVersions } from './versions.ts'
 
 /** The result of a request, for its connection. */
 export interface Reply {

@@ -1,9 +1,9 @@
-import { SIZE_BYTES } from '../protocol/big-endian.js'
-import { ErrorCode, KafkaError } from '../protocol/errors.js'
-import { EnvelopeRequest, EnvelopeResponse } from '../protocol/schema/envelope.js'
-import { addressOf, identityOf } from './client-identity.js'
-import { type DispatcherOptions, RequestDispatcher } from './dispatcher.js'
-import { CLOSE_CONNECTION, type Handler, handler, type Peer } from './handler.js'
+import { SIZE_BYTES } from '../protocol/big-endian.ts'
+import { ErrorCode, KafkaError } from '../protocol/errors.ts'
+import { EnvelopeRequest, EnvelopeResponse } from '../protocol/schema/envelope.ts'
+import { addressOf, identityOf } from './client-identity.ts'
+import { type DispatcherOptions, RequestDispatcher } from './dispatcher.ts'
+import { CLOSE_CONNECTION, type Handler, handler, type Peer } from './handler.ts'
 
 /**
  * Handles Envelope requests, in which brokers forward client requests unchanged (KIP-590).

@@ -1,5 +1,5 @@
-import { NetworkError } from '../env/net/network.js'
-import { ErrorCode, KafkaError } from '../protocol/errors.js'
+import { NetworkError } from '../env/net/network.ts'
+import { ErrorCode, KafkaError } from '../protocol/errors.ts'
 
 /** The errors that a stopping or unreachable node causes. */
 const UNAVAILABLE: ReadonlySet<ErrorCode> = new Set([

@@ -1,4 +1,4 @@
-import type { RefusalCode } from './refusal-code.js'
+import type { RefusalCode } from './refusal-code.ts'
 
 /** The first four bytes of HTTP/1 and HTTP/2 requests. */
 const HTTP: ReadonlySet<string> = new Set([

@@ -1,5 +1,5 @@
-import type { Peer } from './handler.js'
-import type { RefusalCode } from './refusal-code.js'
+import type { Peer } from './handler.ts'
+import type { RefusalCode } from './refusal-code.ts'
 
 /**
  * Observes the frames on a server's connections, in order. The buffers belong to the connection, so a listener must

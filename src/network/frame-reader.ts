@@ -1,7 +1,7 @@
-import { readInt32, SIZE_BYTES } from '../protocol/big-endian.js'
-import { looksLikeToken } from '../protocol/mistakes/credentials.js'
-import type { BufferPool } from '../util/buffer-pool.js'
-import { foreignProtocol } from './foreign-protocol.js'
+import { readInt32, SIZE_BYTES } from '../protocol/big-endian.ts'
+import { looksLikeToken } from '../protocol/mistakes/credentials.ts'
+import type { BufferPool } from '../util/buffer-pool.ts'
+import { foreignProtocol } from './foreign-protocol.ts'
 
 /** An incomplete frame's buffer is this many times the bytes received, and at least `MIN_PARTIAL_BYTES`. */
 const GROWTH = 4
@@ -11,12 +11,12 @@ const NOTHING = Buffer.alloc(0)
 
 /** An invalid frame size. The connection must be closed. */
 export class FrameError extends Error {
-  constructor(
-    message: string,
-    /** A copy of the received bytes, starting at the invalid size. */
-    readonly bytes: Buffer,
-  ) {
+  /** A copy of the received bytes, starting at the invalid size. */
+  readonly bytes: Buffer
+
+  constructor(message: string, bytes: Buffer) {
     super(message)
+    this.bytes = bytes
     this.name = 'FrameError'
   }
 }
@@ -32,16 +32,18 @@ export class FrameReader {
   #receivedBytes = 0
   /** Total bytes of that frame, including the prefix; 4 until the size is known. */
   #totalBytes = SIZE_BYTES
+  maxFrameBytes: number
+  private readonly memory: BufferPool | undefined
 
   /**
    * @param maxFrameBytes larger frames are rejected; may change between frames
    * @param memory the pool that all frames are copied to; without it, a frame within one chunk is a view of the
    * chunk
    */
-  constructor(
-    public maxFrameBytes: number,
-    private readonly memory?: BufferPool,
-  ) {}
+  constructor(maxFrameBytes: number, memory?: BufferPool) {
+    this.maxFrameBytes = maxFrameBytes
+    this.memory = memory
+  }
 
   /** The size of the incomplete frame without its prefix; 0 if there is none or the size is still unknown. */
   get expectedBytes(): number {

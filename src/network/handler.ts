@@ -1,8 +1,8 @@
-import type { Message } from '../protocol/codec/index.js'
-import type { ErrorCode, KafkaError } from '../protocol/errors.js'
-import { type RejectionReason, reasonOf } from '../protocol/rejection.js'
-import type { SaslAuthenticateResponse } from '../protocol/schema/sasl-authenticate.js'
-import type { SaslHandshakeResponse } from '../protocol/schema/sasl-handshake.js'
+import type { Message } from '../protocol/codec/index.ts'
+import type { ErrorCode, KafkaError } from '../protocol/errors.ts'
+import { type RejectionReason, reasonOf } from '../protocol/rejection.ts'
+import type { SaslAuthenticateResponse } from '../protocol/schema/sasl-authenticate.ts'
+import type { SaslHandshakeResponse } from '../protocol/schema/sasl-handshake.ts'
 
 /** The principal of unauthenticated clients. */
 export const ANONYMOUS = 'User:ANONYMOUS'
@@ -174,11 +174,14 @@ export const CLOSE_CONNECTION = Symbol('close the connection')
 
 /** A response that refers to pooled buffers. */
 export class PooledResponse<R> {
+  readonly message: R
+  readonly release: () => void
+
   /** @param release called once, when the bytes have been written or discarded */
-  constructor(
-    readonly message: R,
-    readonly release: () => void,
-  ) {}
+  constructor(message: R, release: () => void) {
+    this.message = message
+    this.release = release
+  }
 }
 
 /** Releases the buffers of a response that will not be sent. */

@@ -1,7 +1,7 @@
-import { NetworkError } from '../env/net/network.js'
-import type { Clock, Timer } from '../env/time/clock.js'
-import { Scheduler } from '../env/time/scheduler.js'
-import type { Connection } from './connection.js'
+import { NetworkError } from '../env/net/network.ts'
+import type { Clock, Timer } from '../env/time/clock.ts'
+import { Scheduler } from '../env/time/scheduler.ts'
+import type { Connection } from './connection.ts'
 
 /** The TLS handshake timeout in ms. Kafka waits for `connections.max.idle.ms`. */
 const MAX_HANDSHAKE_MS = 60_000
@@ -24,11 +24,13 @@ export class Handshakes {
   /** Start times, oldest first. */
   readonly #active = new Map<Connection, number>()
   #timer: Timer | undefined
+  private readonly clock: Clock
+  private readonly scheduler: Pick<Scheduler, 'defer'>
 
-  constructor(
-    private readonly clock: Clock,
-    private readonly scheduler: Pick<Scheduler, 'defer'> = new Scheduler(),
-  ) {}
+  constructor(clock: Clock, scheduler: Pick<Scheduler, 'defer'> = new Scheduler()) {
+    this.clock = clock
+    this.scheduler = scheduler
+  }
 
   /** Starts the timeout of a new connection. */
   add(connection: Connection): void {

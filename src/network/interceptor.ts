@@ -1,6 +1,6 @@
-import type { Versions } from '../protocol/codec/index.js'
-import { isPromise } from '../util/is-promise.js'
-import type { Handler, HandlerResponse, RequestContext } from './handler.js'
+import type { Versions } from '../protocol/codec/index.ts'
+import { isPromise } from '../util/is-promise.ts'
+import type { Handler, HandlerResponse, RequestContext } from './handler.ts'
 
 /** One request on its way through the broker. */
 export interface Exchange {
@@ -52,7 +52,11 @@ export interface RequestInterceptor {
 
 /** Runs a broker's interceptors in order. */
 export class InterceptorChain {
-  constructor(private readonly interceptors: readonly RequestInterceptor[]) {}
+  private readonly interceptors: readonly RequestInterceptor[]
+
+  constructor(interceptors: readonly RequestInterceptor[]) {
+    this.interceptors = interceptors
+  }
 
   get isOrdering(): boolean {
     return this.interceptors.some((each) => each.isOrdering === true)

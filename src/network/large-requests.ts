@@ -1,4 +1,4 @@
-import type { Clock, Timer } from '../env/time/clock.js'
+import type { Clock, Timer } from '../env/time/clock.ts'
 
 /** Maximum time in ms that a client may stall within a request while others are waiting for memory. */
 const MAX_STALL_MS = 10_000
@@ -28,12 +28,14 @@ export class LargeRequests {
   readonly #reading = new Map<LargeRequestReader, number>()
   readonly #waiting: Waiting[] = []
   #stallTimer: Timer | undefined
+  private readonly clock: Clock
+  private readonly maxBytes: () => number
 
   /** @param maxBytes no reader is admitted once this much is reserved; the last admitted request may exceed it */
-  constructor(
-    private readonly clock: Clock,
-    private readonly maxBytes: () => number,
-  ) {}
+  constructor(clock: Clock, maxBytes: () => number) {
+    this.clock = clock
+    this.maxBytes = maxBytes
+  }
 
   /** Reserves memory. Returns false if the reader must wait for {@link LargeRequestReader.admitted}. */
   enter(reader: LargeRequestReader, bytes: number): boolean {

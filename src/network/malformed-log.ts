@@ -1,12 +1,12 @@
-import { LogRateLimiter } from '../env/log-rate-limiter.js'
-import type { Logger } from '../env/logger.js'
-import type { Clock } from '../env/time/clock.js'
-import { apiName } from '../protocol/api-keys.js'
-import { readInt32 } from '../protocol/big-endian.js'
-import { errorName } from '../protocol/errors.js'
-import { type FrameDiagnosis, MAX_ANALYZED_BYTES } from '../protocol/mistakes/mistake.js'
-import { describeReason, type RejectionReason } from '../protocol/rejection.js'
-import type { Peer, RequestContext } from './handler.js'
+import { LogRateLimiter } from '../env/log-rate-limiter.ts'
+import type { Logger } from '../env/logger.ts'
+import type { Clock } from '../env/time/clock.ts'
+import { apiName } from '../protocol/api-keys.ts'
+import { readInt32 } from '../protocol/big-endian.ts'
+import { errorName } from '../protocol/errors.ts'
+import { type FrameDiagnosis, MAX_ANALYZED_BYTES } from '../protocol/mistakes/mistake.ts'
+import { describeReason, type RejectionReason } from '../protocol/rejection.ts'
+import type { Peer, RequestContext } from './handler.ts'
 
 const LIMITS = { periodMs: 10_000, maxMessages: 20 }
 /** Without a size prefix, a Produce request starts with its version, which reads as a size below this. */
@@ -46,11 +46,12 @@ export class MalformedLog {
   readonly #limiter: LogRateLimiter
   readonly #rejectionLimiter: LogRateLimiter
   #previous: Promise<unknown> = Promise.resolve()
+  private readonly logger: Logger
+  private readonly clock: Clock
 
-  constructor(
-    private readonly logger: Logger,
-    private readonly clock: Clock,
-  ) {
+  constructor(logger: Logger, clock: Clock) {
+    this.logger = logger
+    this.clock = clock
     this.#limiter = new LogRateLimiter(clock, LIMITS)
     this.#rejectionLimiter = new LogRateLimiter(clock, LIMITS)
   }
@@ -92,7 +93,7 @@ export class MalformedLog {
     const copy = Buffer.from(bytes.subarray(0, MAX_ANALYZED_BYTES))
     const others = allowed.suppressed > 0 && { othersSince: allowed.suppressed }
     const analyze = async (): Promise<void> => {
-      const { diagnoseFrame } = await import('../protocol/mistakes/diagnose.js')
+      const { diagnoseFrame } = await import('../protocol/mistakes/diagnose.ts')
       // Offsets count from the size prefix, as on the wire.
       const found = diagnoseFrame(copy, { hasSize, length, offset: hasSize ? 0 : 4 })
       const mistake = found?.mistake?.kind

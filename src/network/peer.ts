@@ -1,5 +1,5 @@
-import type { NetworkAddress } from '../env/net/network.js'
-import { ANONYMOUS, type Peer } from './handler.js'
+import type { NetworkAddress } from '../env/net/network.ts'
+import { ANONYMOUS, type Peer } from './handler.ts'
 
 /** A connection's addresses and sequence number. An in-process connection has a name instead of a number. */
 export interface PeerConnection {

@@ -1,4 +1,4 @@
-import type { HandlerResponse, RequestContext } from './handler.js'
+import type { HandlerResponse, RequestContext } from './handler.ts'
 
 export interface MeasuredRequest {
   readonly context: RequestContext

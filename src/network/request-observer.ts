@@ -1,5 +1,5 @@
-import type { HandlerResponse, Peer, RequestContext } from './handler.js'
-import type { RefusalCode } from './refusal-code.js'
+import type { HandlerResponse, Peer, RequestContext } from './handler.ts'
+import type { RefusalCode } from './refusal-code.ts'
 
 /**
  * Receives the outcome of each client request. Unlike an interceptor, it cannot change anything, and

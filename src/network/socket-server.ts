@@ -1,29 +1,29 @@
-import type { DiskError } from '../env/disk/disk.js'
-import { LogRateLimiter } from '../env/log-rate-limiter.js'
-import type { Logger } from '../env/logger.js'
+import type { DiskError } from '../env/disk/disk.ts'
+import { LogRateLimiter } from '../env/log-rate-limiter.ts'
+import type { Logger } from '../env/logger.ts'
 import type {
   Network,
   NetworkAddress,
   NetworkError,
   NetworkListener,
   NetworkSocket,
-} from '../env/net/network.js'
-import type { Clock, Timer } from '../env/time/clock.js'
-import { Scheduler } from '../env/time/scheduler.js'
-import { BufferPool } from '../util/buffer-pool.js'
-import type { ListenerAuthentication } from './authentication.js'
-import { Connection, type ConnectionOwner } from './connection.js'
-import { ConnectionAdmission, type IpConnectionQuota } from './connection-admission.js'
-import type { ServerLimits } from './connection-limits.js'
-import type { RequestDispatcher } from './dispatcher.js'
-import type { FrameListener } from './frame-listener.js'
-import type { Peer } from './handler.js'
-import { ABANDONED_HANDSHAKE, Handshakes, handshakeFailure } from './handshakes.js'
-import { LargeRequests } from './large-requests.js'
-import { MalformedLog } from './malformed-log.js'
-import { newPeer } from './peer.js'
-import type { RefusalCode } from './refusal-code.js'
-import type { RequestObserver } from './request-observer.js'
+} from '../env/net/network.ts'
+import type { Clock, Timer } from '../env/time/clock.ts'
+import { Scheduler } from '../env/time/scheduler.ts'
+import { BufferPool } from '../util/buffer-pool.ts'
+import type { ListenerAuthentication } from './authentication.ts'
+import { Connection, type ConnectionOwner } from './connection.ts'
+import { ConnectionAdmission, type IpConnectionQuota } from './connection-admission.ts'
+import type { ServerLimits } from './connection-limits.ts'
+import type { RequestDispatcher } from './dispatcher.ts'
+import type { FrameListener } from './frame-listener.ts'
+import type { Peer } from './handler.ts'
+import { ABANDONED_HANDSHAKE, Handshakes, handshakeFailure } from './handshakes.ts'
+import { LargeRequests } from './large-requests.ts'
+import { MalformedLog } from './malformed-log.ts'
+import { newPeer } from './peer.ts'
+import type { RefusalCode } from './refusal-code.ts'
+import type { RequestObserver } from './request-observer.ts'
 
 const MIN_IDLE_CHECK_MS = 10
 const WARNING_PERIOD_MS = 10_000
@@ -345,11 +345,10 @@ export class SocketServer implements ConnectionOwner {
 /** Logs, with a rate limit, why the server has closed connections. */
 export class ConnectionLog {
   readonly #limiter: LogRateLimiter
+  private readonly logger: Logger
 
-  constructor(
-    private readonly logger: Logger,
-    clock: Clock,
-  ) {
+  constructor(logger: Logger, clock: Clock) {
+    this.logger = logger
     this.#limiter = new LogRateLimiter(clock, {
       periodMs: WARNING_PERIOD_MS,
       maxMessages: MAX_WARNINGS,

@@ -1,6 +1,6 @@
-import type { Logger } from '../env/logger.js'
-import { ExecutorFullError } from '../env/threads/executor.js'
-import { ErrorCode, KafkaError } from '../protocol/errors.js'
+import type { Logger } from '../env/logger.ts'
+import { ExecutorFullError } from '../env/threads/executor.ts'
+import { ErrorCode, KafkaError } from '../protocol/errors.ts'
 
 /**
  * Converts an error for a response. A KafkaError is returned unchanged, and a full executor becomes the retriable

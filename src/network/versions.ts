@@ -1,5 +1,5 @@
-import { NO_VERSIONS, type Versions } from '../protocol/codec/index.js'
-import type { Handler, ListedApi } from './handler.js'
+import { NO_VERSIONS, type Versions } from '../protocol/codec/index.ts'
+import type { Handler, ListedApi } from './handler.ts'
 
 /**
  * Returns the versions of an API that are served. The schema may define more than Kafka 4.4 advertises.

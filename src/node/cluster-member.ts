@@ -1,8 +1,8 @@
-import { type Disk, DiskError } from '../env/disk/disk.js'
-import { METADATA_DIRECTORY } from '../raft/quorum.js'
-import { readConfiguredVoterIds } from '../raft/quorum-state-file.js'
-import { parentOf } from '../storage/file-names.js'
-import { shellOption } from '../util/shell-quote.js'
+import { type Disk, DiskError } from '../env/disk/disk.ts'
+import { METADATA_DIRECTORY } from '../raft/quorum.ts'
+import { readConfiguredVoterIds } from '../raft/quorum-state-file.ts'
+import { parentOf } from '../storage/file-names.ts'
+import { shellOption } from '../util/shell-quote.ts'
 
 /**
  * Rejects the directory of one node of a larger cluster. As a single node, it would write metadata that conflicts

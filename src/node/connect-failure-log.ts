@@ -1,10 +1,10 @@
-import type { ClientSecurity } from '../client/authentication.js'
-import { describeCertificateError } from '../client/connection-errors.js'
-import { LogRateLimiter } from '../env/log-rate-limiter.js'
-import type { Logger } from '../env/logger.js'
-import { addressText } from '../env/net/address-text.js'
-import { NetworkError } from '../env/net/network.js'
-import type { Clocks } from '../env/time/clock.js'
+import type { ClientSecurity } from '../client/authentication.ts'
+import { describeCertificateError } from '../client/connection-errors.ts'
+import { LogRateLimiter } from '../env/log-rate-limiter.ts'
+import type { Logger } from '../env/logger.ts'
+import { addressText } from '../env/net/address-text.ts'
+import { NetworkError } from '../env/net/network.ts'
+import type { Clocks } from '../env/time/clock.ts'
 
 /** Minimum interval between warnings for one address, in ms. Nodes retry continuously. */
 const PERIOD_MS = 60_000
@@ -17,8 +17,10 @@ const MAX_ADDRESSES = 100
  */
 export class ConnectFailureLog {
   readonly #limiter: LogRateLimiter
+  private readonly environment: { readonly clocks: Clocks; readonly logger: Logger }
 
-  constructor(private readonly environment: { readonly clocks: Clocks; readonly logger: Logger }) {
+  constructor(environment: { readonly clocks: Clocks; readonly logger: Logger }) {
+    this.environment = environment
     const limits = { periodMs: PERIOD_MS, maxMessages: MAX_ADDRESSES }
     this.#limiter = new LogRateLimiter(environment.clocks.pacing, limits)
   }

@@ -1,43 +1,53 @@
-import { apiVersions } from '../broker/api/api-versions.js'
-import { describeAcls } from '../broker/api/describe-acls.js'
-import { describeConfigs } from '../broker/api/describe-configs.js'
-import { describeControllers } from '../broker/api/describe-controllers.js'
-import { requireDescribeQuorum } from '../broker/api/describe-quorum.js'
-import { saslAuthenticate } from '../broker/api/sasl-authenticate.js'
-import { saslHandshake } from '../broker/api/sasl-handshake.js'
-import { requiringClusterAction } from '../broker/cluster/cluster-alteration.js'
-import { DeletedTopics } from '../broker/cluster/deleted-topics.js'
-import { LiveMetadata } from '../broker/cluster/live-metadata.js'
-import { controllerHandlers } from '../controller/handlers.js'
-import { type Quorum, QuorumController } from '../controller/quorum-controller.js'
-import type { TopicRules } from '../controller/rules/topic-rules.js'
-import { throttledWarnings } from '../env/log-rate-limiter.js'
-import type { Endpoint } from '../metadata/cluster.js'
-import type { MetadataLoader } from '../metadata/loader.js'
-import { RequestDispatcher } from '../network/dispatcher.js'
-import { envelope } from '../network/envelope.js'
-import type { Handler } from '../network/handler.js'
-import type { SocketServer } from '../network/socket-server.js'
-import { describeQuorum, quorumDescription } from '../raft/wire/describe-quorum.js'
-import { quorumHandlers } from '../raft/wire/handlers.js'
-import type { VoterChanges } from '../raft/wire/voter-changes.js'
-import { updateRaftVoter } from '../raft/wire/voter-changes.js'
-import { ControllerRegistration, configuredEndpoints } from './controller-registration.js'
-import { openListeners } from './endpoints.js'
-import { configHandlers, forwardedHandlers, tokenHandlers } from './forwarded-apis.js'
-import { openQuorumVoters } from './quorum-voters.js'
-import type { ClusterLog, SharedServer } from './shared-server.js'
+import { apiVersions } from '../broker/api/api-versions.ts'
+import { describeAcls } from '../broker/api/describe-acls.ts'
+import { describeConfigs } from '../broker/api/describe-configs.ts'
+import { describeControllers } from '../broker/api/describe-controllers.ts'
+import { requireDescribeQuorum } from '../broker/api/describe-quorum.ts'
+import { saslAuthenticate } from '../broker/api/sasl-authenticate.ts'
+import { saslHandshake } from '../broker/api/sasl-handshake.ts'
+import { requiringClusterAction } from '../broker/cluster/cluster-alteration.ts'
+import { DeletedTopics } from '../broker/cluster/deleted-topics.ts'
+import { LiveMetadata } from '../broker/cluster/live-metadata.ts'
+import { controllerHandlers } from '../controller/handlers.ts'
+import { type Quorum, QuorumController } from '../controller/quorum-controller.ts'
+import type { TopicRules } from '../controller/rules/topic-rules.ts'
+import { throttledWarnings } from '../env/log-rate-limiter.ts'
+import type { Endpoint } from '../metadata/cluster.ts'
+import type { MetadataLoader } from '../metadata/loader.ts'
+import { RequestDispatcher } from '../network/dispatcher.ts'
+import { envelope } from '../network/envelope.ts'
+import type { Handler } from '../network/handler.ts'
+import type { SocketServer } from '../network/socket-server.ts'
+import { describeQuorum, quorumDescription } from '../raft/wire/describe-quorum.ts'
+import { quorumHandlers } from '../raft/wire/handlers.ts'
+import type { VoterChanges } from '../raft/wire/voter-changes.ts'
+import { updateRaftVoter } from '../raft/wire/voter-changes.ts'
+import { ControllerRegistration, configuredEndpoints } from './controller-registration.ts'
+import { openListeners } from './endpoints.ts'
+import { configHandlers, forwardedHandlers, tokenHandlers } from './forwarded-apis.ts'
+import { openQuorumVoters } from './quorum-voters.ts'
+import type { ClusterLog, SharedServer } from './shared-server.ts'
 
 /** The controller role of a node (Kafka's `ControllerServer`). */
 export class ControllerRole {
+  private readonly shared: SharedServer
+  /** Undefined if the controller listeners are not open. */
+  private readonly sockets: SocketServer | undefined
+  /** The advertised controller endpoints. */
+  readonly endpoints: readonly Endpoint[]
+  private readonly topicRules: TopicRules | undefined
+
   private constructor(
-    private readonly shared: SharedServer,
-    /** Undefined if the controller listeners are not open. */
-    private readonly sockets: SocketServer | undefined,
-    /** The advertised controller endpoints. */
-    readonly endpoints: readonly Endpoint[],
-    private readonly topicRules: TopicRules | undefined,
-  ) {}
+    shared: SharedServer,
+    sockets: SocketServer | undefined,
+    endpoints: readonly Endpoint[],
+    topicRules: TopicRules | undefined,
+  ) {
+    this.shared = shared
+    this.sockets = sockets
+    this.endpoints = endpoints
+    this.topicRules = topicRules
+  }
 
   /** Whether other nodes can connect to this controller. */
   get isReachable(): boolean {
@@ -117,7 +127,7 @@ async function topicRulesOf({
 }: SharedServer): Promise<TopicRules | undefined> {
   const source = startConfig.own.get('samsa.topic.rules')
   if (!source) return undefined
-  const { loadTopicRules } = await import('../controller/rules/load-rules.js')
+  const { loadTopicRules } = await import('../controller/rules/load-rules.ts')
   const warn = throttledWarnings(options.logger, options.clocks.pacing)
   return loadTopicRules(source, startConfig.topicTable, warn)
 }

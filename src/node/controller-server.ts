@@ -1,12 +1,12 @@
-import type { Endpoint } from '../metadata/cluster.js'
-import type { MetadataImage } from '../metadata/image.js'
-import type { FrameListener } from '../network/frame-listener.js'
-import type { RaftDriver } from '../raft/driver.js'
-import type { Log } from '../storage/log/log.js'
-import { reportConfig } from './config-report.js'
-import { ControllerRole } from './controller-role.js'
-import { type ClusterLog, type ServerOptions, SharedServer } from './shared-server.js'
-import { requireSupported } from './supported-config.js'
+import type { Endpoint } from '../metadata/cluster.ts'
+import type { MetadataImage } from '../metadata/image.ts'
+import type { FrameListener } from '../network/frame-listener.ts'
+import type { RaftDriver } from '../raft/driver.ts'
+import type { Log } from '../storage/log/log.ts'
+import { reportConfig } from './config-report.ts'
+import { ControllerRole } from './controller-role.ts'
+import { type ClusterLog, type ServerOptions, SharedServer } from './shared-server.ts'
+import { requireSupported } from './supported-config.ts'
 
 /**
  * A node with only the controller role. It takes part in elections as soon as it starts, without waiting for the

@@ -1,8 +1,8 @@
-import { addressText } from '../env/net/address-text.js'
-import { type NetworkAddress, NetworkError } from '../env/net/network.js'
-import type { Endpoint } from '../metadata/cluster.js'
-import { type Listener, SecurityProtocol } from '../metadata/config/listeners.js'
-import type { SocketServer } from '../network/socket-server.js'
+import { addressText } from '../env/net/address-text.ts'
+import { type NetworkAddress, NetworkError } from '../env/net/network.ts'
+import type { Endpoint } from '../metadata/cluster.ts'
+import { type Listener, SecurityProtocol } from '../metadata/config/listeners.ts'
+import type { SocketServer } from '../network/socket-server.ts'
 
 const LOCALHOST = 'localhost'
 const LOOPBACK = { ipv4: '127.0.0.1', ipv6: '::1' } as const

@@ -1,10 +1,10 @@
-import type { Logger } from '../env/logger.js'
-import { addressText } from '../env/net/address-text.js'
-import type { NetworkAddress } from '../env/net/network.js'
-import type { Clock, Timer } from '../env/time/clock.js'
-import type { MetadataPublisher } from '../metadata/loader.js'
-import { type LeaderAndEpoch, NO_LEADER } from '../raft/client.js'
-import type { VoterSet } from '../raft/voter-set.js'
+import type { Logger } from '../env/logger.ts'
+import { addressText } from '../env/net/address-text.ts'
+import type { NetworkAddress } from '../env/net/network.ts'
+import type { Clock, Timer } from '../env/time/clock.ts'
+import type { MetadataPublisher } from '../metadata/loader.ts'
+import { type LeaderAndEpoch, NO_LEADER } from '../raft/client.ts'
+import type { VoterSet } from '../raft/voter-set.ts'
 
 /** Time without a leader before the warning, in ms. Elections and a cluster start normally take less. */
 const WARNING_DELAY_MS = 10_000

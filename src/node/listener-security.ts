@@ -1,18 +1,18 @@
-import type { DynamicBrokerConfig } from '../broker/config/dynamic-broker-config.js'
-import type { ClientLogin, ClientSecurity } from '../client/authentication.js'
-import type { SecureContext } from '../env/net/tls.js'
-import type { BrokerConfig } from '../metadata/config/broker-config.js'
-import type { ServerTls } from '../network/authentication.js'
-import { THIS_NODE } from '../security/authorizer.js'
-import type { SaslServer } from '../security/sasl/sasl-server.js'
+import type { DynamicBrokerConfig } from '../broker/config/dynamic-broker-config.ts'
+import type { ClientLogin, ClientSecurity } from '../client/authentication.ts'
+import type { SecureContext } from '../env/net/tls.ts'
+import type { BrokerConfig } from '../metadata/config/broker-config.ts'
+import type { ServerTls } from '../network/authentication.ts'
+import { THIS_NODE } from '../security/authorizer.ts'
+import type { SaslServer } from '../security/sasl/sasl-server.ts'
 import {
   nodeLogin,
   reportUnusedIamUsers,
   type SaslEnvironment,
   saslServer,
-} from '../security/sasl/server-config.js'
-import { ConnectFailureLog } from './connect-failure-log.js'
-import { NodeTls } from './node-tls.js'
+} from '../security/sasl/server-config.ts'
+import { ConnectFailureLog } from './connect-failure-log.ts'
+import { NodeTls } from './node-tls.ts'
 
 /** How a listener authenticates its clients. Empty for a PLAINTEXT listener. */
 export interface ListenerSecurity {
@@ -37,11 +37,12 @@ export class NodeSecurity {
   readonly #connectFailures: ConnectFailureLog
   #tls: NodeTls | undefined
   #strictestListener: ListenerSecurity | undefined
+  private readonly config: DynamicBrokerConfig
+  private readonly environment: SecurityEnvironment
 
-  constructor(
-    private readonly config: DynamicBrokerConfig,
-    private readonly environment: SecurityEnvironment,
-  ) {
+  constructor(config: DynamicBrokerConfig, environment: SecurityEnvironment) {
+    this.config = config
+    this.environment = environment
     this.#connectFailures = new ConnectFailureLog(environment)
   }
 

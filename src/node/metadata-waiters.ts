@@ -1,10 +1,10 @@
-import type { BrokerLifecycle } from '../broker/cluster/broker-lifecycle.js'
-import { type Clock, pause } from '../env/time/clock.js'
-import type { MetadataImage } from '../metadata/image.js'
-import type { MetadataLoader, MetadataPublisher } from '../metadata/loader.js'
-import { recordVersions } from '../metadata/record-versions.js'
-import { type LeaderAndEpoch, NO_LEADER, type RaftClient } from '../raft/client.js'
-import type { RaftDriver } from '../raft/driver.js'
+import type { BrokerLifecycle } from '../broker/cluster/broker-lifecycle.ts'
+import { type Clock, pause } from '../env/time/clock.ts'
+import type { MetadataImage } from '../metadata/image.ts'
+import type { MetadataLoader, MetadataPublisher } from '../metadata/loader.ts'
+import { recordVersions } from '../metadata/record-versions.ts'
+import { type LeaderAndEpoch, NO_LEADER, type RaftClient } from '../raft/client.ts'
+import type { RaftDriver } from '../raft/driver.ts'
 
 const POLL_MS = 10
 /** Maximum time in ms to wait for the quorum leader's high watermark. */

@@ -1,10 +1,10 @@
-import { type Disk, DiskError } from '../env/disk/disk.js'
-import { canonicalName, machineName } from '../env/net/host.js'
-import { singleNodeProperties } from '../metadata/config/defaults.js'
-import type { NewRecord } from '../metadata/record.js'
-import { decodeMetaProperties } from '../storage/directories/meta-properties.js'
-import { META_PROPERTIES_FILE } from '../storage/file-names.js'
-import { rejectClusterMember } from './cluster-member.js'
+import { type Disk, DiskError } from '../env/disk/disk.ts'
+import { canonicalName, machineName } from '../env/net/host.ts'
+import { singleNodeProperties } from '../metadata/config/defaults.ts'
+import type { NewRecord } from '../metadata/record.ts'
+import { decodeMetaProperties } from '../storage/directories/meta-properties.ts'
+import { META_PROPERTIES_FILE } from '../storage/file-names.ts'
+import { rejectClusterMember } from './cluster-member.ts'
 
 /** The virtual log directory of an in-memory node. */
 export const MEMORY_DIRECTORY = '/samsa-data'

@@ -1,13 +1,13 @@
-import type { ControllerLink } from '../broker/cluster/controller-queue.js'
-import { RegisteredBrokers } from '../broker/cluster/other-brokers.js'
-import type { ReplicationOptions } from '../broker/replica-manager.js'
-import { AlterPartitionManager } from '../broker/replication/alter-partition-manager.js'
-import { ReplicaFetchers } from '../broker/replication/replica-fetchers.js'
-import { replicationQuota } from '../broker/replication/replication-quota.js'
-import { TruncationGuard } from '../broker/replication/truncation-guard.js'
-import { NodeClients } from '../client/node-clients.js'
-import type { MetadataImage } from '../metadata/image.js'
-import type { SharedServer } from './shared-server.js'
+import type { ControllerLink } from '../broker/cluster/controller-queue.ts'
+import { RegisteredBrokers } from '../broker/cluster/other-brokers.ts'
+import type { ReplicationOptions } from '../broker/replica-manager.ts'
+import { AlterPartitionManager } from '../broker/replication/alter-partition-manager.ts'
+import { ReplicaFetchers } from '../broker/replication/replica-fetchers.ts'
+import { replicationQuota } from '../broker/replication/replication-quota.ts'
+import { TruncationGuard } from '../broker/replication/truncation-guard.ts'
+import { NodeClients } from '../client/node-clients.ts'
+import type { MetadataImage } from '../metadata/image.ts'
+import type { SharedServer } from './shared-server.ts'
 
 /** A broker's replica fetchers and its channel for ISR changes. */
 export class NodeReplication implements ReplicationOptions {

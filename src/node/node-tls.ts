@@ -1,11 +1,11 @@
-import type { DynamicBrokerConfig } from '../broker/config/dynamic-broker-config.js'
-import type { Logger } from '../env/logger.js'
-import type { ClientAuth } from '../env/net/tls.js'
-import type { Clock } from '../env/time/clock.js'
-import type { BrokerConfig } from '../metadata/config/broker-config.js'
-import { ConfigException } from '../metadata/config/config-exception.js'
-import { listenerConfig } from '../metadata/config/listener-config.js'
-import type { ListenerTls } from '../security/tls/listener-tls.js'
+import type { DynamicBrokerConfig } from '../broker/config/dynamic-broker-config.ts'
+import type { Logger } from '../env/logger.ts'
+import type { ClientAuth } from '../env/net/tls.ts'
+import type { Clock } from '../env/time/clock.ts'
+import type { BrokerConfig } from '../metadata/config/broker-config.ts'
+import { ConfigException } from '../metadata/config/config-exception.ts'
+import { listenerConfig } from '../metadata/config/listener-config.ts'
+import type { ListenerTls } from '../security/tls/listener-tls.ts'
 
 export interface NodeTlsOptions {
   readonly config: DynamicBrokerConfig
@@ -16,10 +16,12 @@ export interface NodeTlsOptions {
 
 /** The TLS configuration of a node's own listeners and of its connections to other nodes. */
 export class NodeTls {
-  private constructor(
-    private readonly options: NodeTlsOptions,
-    private readonly listeners: ReadonlyMap<string, ListenerTls>,
-  ) {
+  private readonly options: NodeTlsOptions
+  private readonly listeners: ReadonlyMap<string, ListenerTls>
+
+  private constructor(options: NodeTlsOptions, listeners: ReadonlyMap<string, ListenerTls>) {
+    this.options = options
+    this.listeners = listeners
     options.config.checks.push((next) => this.#prepare(next))
   }
 
@@ -35,7 +37,7 @@ export class NodeTls {
       .filter(([name, protocol]) => protocol.endsWith('SSL') && isUsed(current, name))
       .map(([name]) => name)
     if (names.length === 0) return undefined
-    const { ListenerTls } = await import('../security/tls/listener-tls.js')
+    const { ListenerTls } = await import('../security/tls/listener-tls.ts')
     const listeners = names.map((listener) => {
       const tls = new ListenerTls(listenerConfig(current, listener), {
         listener,

@@ -1,6 +1,6 @@
-import { moduleBase } from '../env/process/runtime-require.js'
-import { type Executor, inlineExecutor } from '../env/threads/executor.js'
-import { ThreadExecutor } from '../env/threads/thread-executor.js'
+import { moduleBase } from '../env/process/runtime-require.ts'
+import { type Executor, inlineExecutor } from '../env/threads/executor.ts'
+import { ThreadExecutor } from '../env/threads/thread-executor.ts'
 
 /** The bundled source of `worker.ts`. Defined by the build. */
 declare const SAMSA_WORKER: string

@@ -1,11 +1,11 @@
-import { NodeClients } from '../client/node-clients.js'
-import { NO_ERROR } from '../controller/api-error.js'
-import type { Quorum } from '../controller/quorum-controller.js'
-import { quorumDescription } from '../raft/wire/describe-quorum.js'
-import { VoterChanges } from '../raft/wire/voter-changes.js'
-import { VoterRegistration } from '../raft/wire/voter-registration.js'
-import { controllerListener } from './metadata-quorum.js'
-import type { ClusterLog, SharedServer } from './shared-server.js'
+import { NodeClients } from '../client/node-clients.ts'
+import { NO_ERROR } from '../controller/api-error.ts'
+import type { Quorum } from '../controller/quorum-controller.ts'
+import { quorumDescription } from '../raft/wire/describe-quorum.ts'
+import { VoterChanges } from '../raft/wire/voter-changes.ts'
+import { VoterRegistration } from '../raft/wire/voter-registration.ts'
+import { controllerListener } from './metadata-quorum.ts'
+import type { ClusterLog, SharedServer } from './shared-server.ts'
 
 /** This controller's view of the voter set, and changes to that set (KIP-853). */
 export interface QuorumVoters {

@@ -1,11 +1,11 @@
-import { addressOf } from '../env/net/host.js'
-import type { BrokerConfig } from '../metadata/config/broker-config.js'
-import { type ListenerConfig, listenerConfig } from '../metadata/config/listener-config.js'
+import { addressOf } from '../env/net/host.ts'
+import type { BrokerConfig } from '../metadata/config/broker-config.ts'
+import { type ListenerConfig, listenerConfig } from '../metadata/config/listener-config.ts'
 import {
   DEFAULT_BOUNDS,
   type ListenerLimits,
   type ServerLimits,
-} from '../network/connection-limits.js'
+} from '../network/connection-limits.ts'
 
 /**
  * Parses `max.connections.per.ip.overrides`, such as `127.0.0.1:5,localhost:100`. Host names are resolved

@@ -1,5 +1,5 @@
-import type { Logger } from '../env/logger.js'
-import type { Clock } from '../env/time/clock.js'
+import type { Logger } from '../env/logger.ts'
+import type { Clock } from '../env/time/clock.ts'
 
 /**
  * Time in ms after which a stopping node no longer waits for peers and clients. It leaves time to flush the logs
@@ -14,11 +14,13 @@ export class ShutdownHooks {
   readonly #hooks: (() => void | Promise<void>)[] = []
   #closing: Promise<void> | undefined
   #deadlineMs = Number.POSITIVE_INFINITY
+  private readonly logger: Logger
+  private readonly clock: Clock
 
-  constructor(
-    private readonly logger: Logger,
-    private readonly clock: Clock,
-  ) {}
+  constructor(logger: Logger, clock: Clock) {
+    this.logger = logger
+    this.clock = clock
+  }
 
   add(hook: () => void | Promise<void>): void {
     this.#hooks.push(hook)

@@ -1,210 +1,210 @@
-import { type ApiName, apiName } from './api-keys.js'
-import type { AnyMessage } from './codec/index.js'
-import { AddOffsetsToTxnRequest, AddOffsetsToTxnResponse } from './schema/add-offsets-to-txn.js'
+import { type ApiName, apiName } from './api-keys.ts'
+import type { AnyMessage } from './codec/index.ts'
+import { AddOffsetsToTxnRequest, AddOffsetsToTxnResponse } from './schema/add-offsets-to-txn.ts'
 import {
   AddPartitionsToTxnRequest,
   AddPartitionsToTxnResponse,
-} from './schema/add-partitions-to-txn.js'
-import { AddRaftVoterRequest, AddRaftVoterResponse } from './schema/add-raft-voter.js'
+} from './schema/add-partitions-to-txn.ts'
+import { AddRaftVoterRequest, AddRaftVoterResponse } from './schema/add-raft-voter.ts'
 import {
   AllocateProducerIdsRequest,
   AllocateProducerIdsResponse,
-} from './schema/allocate-producer-ids.js'
+} from './schema/allocate-producer-ids.ts'
 import {
   AlterClientQuotasRequest,
   AlterClientQuotasResponse,
-} from './schema/alter-client-quotas.js'
-import { AlterConfigsRequest, AlterConfigsResponse } from './schema/alter-configs.js'
-import { AlterPartitionRequest, AlterPartitionResponse } from './schema/alter-partition.js'
+} from './schema/alter-client-quotas.ts'
+import { AlterConfigsRequest, AlterConfigsResponse } from './schema/alter-configs.ts'
+import { AlterPartitionRequest, AlterPartitionResponse } from './schema/alter-partition.ts'
 import {
   AlterPartitionReassignmentsRequest,
   AlterPartitionReassignmentsResponse,
-} from './schema/alter-partition-reassignments.js'
+} from './schema/alter-partition-reassignments.ts'
 import {
   AlterReplicaLogDirsRequest,
   AlterReplicaLogDirsResponse,
-} from './schema/alter-replica-log-dirs.js'
+} from './schema/alter-replica-log-dirs.ts'
 import {
   AlterShareGroupOffsetsRequest,
   AlterShareGroupOffsetsResponse,
-} from './schema/alter-share-group-offsets.js'
+} from './schema/alter-share-group-offsets.ts'
 import {
   AlterUserScramCredentialsRequest,
   AlterUserScramCredentialsResponse,
-} from './schema/alter-user-scram-credentials.js'
-import { ApiVersionsRequest, ApiVersionsResponse } from './schema/api-versions.js'
+} from './schema/alter-user-scram-credentials.ts'
+import { ApiVersionsRequest, ApiVersionsResponse } from './schema/api-versions.ts'
 import {
   AssignReplicasToDirsRequest,
   AssignReplicasToDirsResponse,
-} from './schema/assign-replicas-to-dirs.js'
-import { BeginQuorumEpochRequest, BeginQuorumEpochResponse } from './schema/begin-quorum-epoch.js'
-import { BrokerHeartbeatRequest, BrokerHeartbeatResponse } from './schema/broker-heartbeat.js'
+} from './schema/assign-replicas-to-dirs.ts'
+import { BeginQuorumEpochRequest, BeginQuorumEpochResponse } from './schema/begin-quorum-epoch.ts'
+import { BrokerHeartbeatRequest, BrokerHeartbeatResponse } from './schema/broker-heartbeat.ts'
 import {
   BrokerRegistrationRequest,
   BrokerRegistrationResponse,
-} from './schema/broker-registration.js'
+} from './schema/broker-registration.ts'
 import {
   ConsumerGroupDescribeRequest,
   ConsumerGroupDescribeResponse,
-} from './schema/consumer-group-describe.js'
+} from './schema/consumer-group-describe.ts'
 import {
   ConsumerGroupHeartbeatRequest,
   ConsumerGroupHeartbeatResponse,
-} from './schema/consumer-group-heartbeat.js'
+} from './schema/consumer-group-heartbeat.ts'
 import {
   ControllerRegistrationRequest,
   ControllerRegistrationResponse,
-} from './schema/controller-registration.js'
-import { CreateAclsRequest, CreateAclsResponse } from './schema/create-acls.js'
+} from './schema/controller-registration.ts'
+import { CreateAclsRequest, CreateAclsResponse } from './schema/create-acls.ts'
 import {
   CreateDelegationTokenRequest,
   CreateDelegationTokenResponse,
-} from './schema/create-delegation-token.js'
-import { CreatePartitionsRequest, CreatePartitionsResponse } from './schema/create-partitions.js'
-import { CreateTopicsRequest, CreateTopicsResponse } from './schema/create-topics.js'
-import { DeleteAclsRequest, DeleteAclsResponse } from './schema/delete-acls.js'
-import { DeleteGroupsRequest, DeleteGroupsResponse } from './schema/delete-groups.js'
-import { DeleteRecordsRequest, DeleteRecordsResponse } from './schema/delete-records.js'
+} from './schema/create-delegation-token.ts'
+import { CreatePartitionsRequest, CreatePartitionsResponse } from './schema/create-partitions.ts'
+import { CreateTopicsRequest, CreateTopicsResponse } from './schema/create-topics.ts'
+import { DeleteAclsRequest, DeleteAclsResponse } from './schema/delete-acls.ts'
+import { DeleteGroupsRequest, DeleteGroupsResponse } from './schema/delete-groups.ts'
+import { DeleteRecordsRequest, DeleteRecordsResponse } from './schema/delete-records.ts'
 import {
   DeleteShareGroupOffsetsRequest,
   DeleteShareGroupOffsetsResponse,
-} from './schema/delete-share-group-offsets.js'
+} from './schema/delete-share-group-offsets.ts'
 import {
   DeleteShareGroupStateRequest,
   DeleteShareGroupStateResponse,
-} from './schema/delete-share-group-state.js'
-import { DeleteTopicsRequest, DeleteTopicsResponse } from './schema/delete-topics.js'
-import { DescribeAclsRequest, DescribeAclsResponse } from './schema/describe-acls.js'
+} from './schema/delete-share-group-state.ts'
+import { DeleteTopicsRequest, DeleteTopicsResponse } from './schema/delete-topics.ts'
+import { DescribeAclsRequest, DescribeAclsResponse } from './schema/describe-acls.ts'
 import {
   DescribeClientQuotasRequest,
   DescribeClientQuotasResponse,
-} from './schema/describe-client-quotas.js'
-import { DescribeClusterRequest, DescribeClusterResponse } from './schema/describe-cluster.js'
-import { DescribeConfigsRequest, DescribeConfigsResponse } from './schema/describe-configs.js'
+} from './schema/describe-client-quotas.ts'
+import { DescribeClusterRequest, DescribeClusterResponse } from './schema/describe-cluster.ts'
+import { DescribeConfigsRequest, DescribeConfigsResponse } from './schema/describe-configs.ts'
 import {
   DescribeDelegationTokenRequest,
   DescribeDelegationTokenResponse,
-} from './schema/describe-delegation-token.js'
-import { DescribeGroupsRequest, DescribeGroupsResponse } from './schema/describe-groups.js'
-import { DescribeLogDirsRequest, DescribeLogDirsResponse } from './schema/describe-log-dirs.js'
-import { DescribeProducersRequest, DescribeProducersResponse } from './schema/describe-producers.js'
-import { DescribeQuorumRequest, DescribeQuorumResponse } from './schema/describe-quorum.js'
+} from './schema/describe-delegation-token.ts'
+import { DescribeGroupsRequest, DescribeGroupsResponse } from './schema/describe-groups.ts'
+import { DescribeLogDirsRequest, DescribeLogDirsResponse } from './schema/describe-log-dirs.ts'
+import { DescribeProducersRequest, DescribeProducersResponse } from './schema/describe-producers.ts'
+import { DescribeQuorumRequest, DescribeQuorumResponse } from './schema/describe-quorum.ts'
 import {
   DescribeShareGroupOffsetsRequest,
   DescribeShareGroupOffsetsResponse,
-} from './schema/describe-share-group-offsets.js'
+} from './schema/describe-share-group-offsets.ts'
 import {
   DescribeTopicPartitionsRequest,
   DescribeTopicPartitionsResponse,
-} from './schema/describe-topic-partitions.js'
+} from './schema/describe-topic-partitions.ts'
 import {
   DescribeTransactionsRequest,
   DescribeTransactionsResponse,
-} from './schema/describe-transactions.js'
+} from './schema/describe-transactions.ts'
 import {
   DescribeUserScramCredentialsRequest,
   DescribeUserScramCredentialsResponse,
-} from './schema/describe-user-scram-credentials.js'
-import { ElectLeadersRequest, ElectLeadersResponse } from './schema/elect-leaders.js'
-import { EndQuorumEpochRequest, EndQuorumEpochResponse } from './schema/end-quorum-epoch.js'
-import { EndTxnRequest, EndTxnResponse } from './schema/end-txn.js'
-import { EnvelopeRequest, EnvelopeResponse } from './schema/envelope.js'
+} from './schema/describe-user-scram-credentials.ts'
+import { ElectLeadersRequest, ElectLeadersResponse } from './schema/elect-leaders.ts'
+import { EndQuorumEpochRequest, EndQuorumEpochResponse } from './schema/end-quorum-epoch.ts'
+import { EndTxnRequest, EndTxnResponse } from './schema/end-txn.ts'
+import { EnvelopeRequest, EnvelopeResponse } from './schema/envelope.ts'
 import {
   ExpireDelegationTokenRequest,
   ExpireDelegationTokenResponse,
-} from './schema/expire-delegation-token.js'
-import { FetchRequest, FetchResponse } from './schema/fetch.js'
-import { FetchSnapshotRequest, FetchSnapshotResponse } from './schema/fetch-snapshot.js'
-import { FindCoordinatorRequest, FindCoordinatorResponse } from './schema/find-coordinator.js'
+} from './schema/expire-delegation-token.ts'
+import { FetchRequest, FetchResponse } from './schema/fetch.ts'
+import { FetchSnapshotRequest, FetchSnapshotResponse } from './schema/fetch-snapshot.ts'
+import { FindCoordinatorRequest, FindCoordinatorResponse } from './schema/find-coordinator.ts'
 import {
   GetTelemetrySubscriptionsRequest,
   GetTelemetrySubscriptionsResponse,
-} from './schema/get-telemetry-subscriptions.js'
-import { HeartbeatRequest, HeartbeatResponse } from './schema/heartbeat.js'
+} from './schema/get-telemetry-subscriptions.ts'
+import { HeartbeatRequest, HeartbeatResponse } from './schema/heartbeat.ts'
 import {
   IncrementalAlterConfigsRequest,
   IncrementalAlterConfigsResponse,
-} from './schema/incremental-alter-configs.js'
-import { InitProducerIdRequest, InitProducerIdResponse } from './schema/init-producer-id.js'
+} from './schema/incremental-alter-configs.ts'
+import { InitProducerIdRequest, InitProducerIdResponse } from './schema/init-producer-id.ts'
 import {
   InitializeShareGroupStateRequest,
   InitializeShareGroupStateResponse,
-} from './schema/initialize-share-group-state.js'
-import { JoinGroupRequest, JoinGroupResponse } from './schema/join-group.js'
-import { LeaveGroupRequest, LeaveGroupResponse } from './schema/leave-group.js'
+} from './schema/initialize-share-group-state.ts'
+import { JoinGroupRequest, JoinGroupResponse } from './schema/join-group.ts'
+import { LeaveGroupRequest, LeaveGroupResponse } from './schema/leave-group.ts'
 import {
   ListConfigResourcesRequest,
   ListConfigResourcesResponse,
-} from './schema/list-config-resources.js'
-import { ListGroupsRequest, ListGroupsResponse } from './schema/list-groups.js'
-import { ListOffsetsRequest, ListOffsetsResponse } from './schema/list-offsets.js'
+} from './schema/list-config-resources.ts'
+import { ListGroupsRequest, ListGroupsResponse } from './schema/list-groups.ts'
+import { ListOffsetsRequest, ListOffsetsResponse } from './schema/list-offsets.ts'
 import {
   ListPartitionReassignmentsRequest,
   ListPartitionReassignmentsResponse,
-} from './schema/list-partition-reassignments.js'
-import { ListTransactionsRequest, ListTransactionsResponse } from './schema/list-transactions.js'
-import { MetadataRequest, MetadataResponse } from './schema/metadata.js'
-import { OffsetCommitRequest, OffsetCommitResponse } from './schema/offset-commit.js'
-import { OffsetDeleteRequest, OffsetDeleteResponse } from './schema/offset-delete.js'
-import { OffsetFetchRequest, OffsetFetchResponse } from './schema/offset-fetch.js'
+} from './schema/list-partition-reassignments.ts'
+import { ListTransactionsRequest, ListTransactionsResponse } from './schema/list-transactions.ts'
+import { MetadataRequest, MetadataResponse } from './schema/metadata.ts'
+import { OffsetCommitRequest, OffsetCommitResponse } from './schema/offset-commit.ts'
+import { OffsetDeleteRequest, OffsetDeleteResponse } from './schema/offset-delete.ts'
+import { OffsetFetchRequest, OffsetFetchResponse } from './schema/offset-fetch.ts'
 import {
   OffsetForLeaderEpochRequest,
   OffsetForLeaderEpochResponse,
-} from './schema/offset-for-leader-epoch.js'
-import { ProduceRequest, ProduceResponse } from './schema/produce.js'
-import { PushTelemetryRequest, PushTelemetryResponse } from './schema/push-telemetry.js'
+} from './schema/offset-for-leader-epoch.ts'
+import { ProduceRequest, ProduceResponse } from './schema/produce.ts'
+import { PushTelemetryRequest, PushTelemetryResponse } from './schema/push-telemetry.ts'
 import {
   ReadShareGroupStateRequest,
   ReadShareGroupStateResponse,
-} from './schema/read-share-group-state.js'
+} from './schema/read-share-group-state.ts'
 import {
   ReadShareGroupStateSummaryRequest,
   ReadShareGroupStateSummaryResponse,
-} from './schema/read-share-group-state-summary.js'
-import { RemoveRaftVoterRequest, RemoveRaftVoterResponse } from './schema/remove-raft-voter.js'
+} from './schema/read-share-group-state-summary.ts'
+import { RemoveRaftVoterRequest, RemoveRaftVoterResponse } from './schema/remove-raft-voter.ts'
 import {
   RenewDelegationTokenRequest,
   RenewDelegationTokenResponse,
-} from './schema/renew-delegation-token.js'
-import { SaslAuthenticateRequest, SaslAuthenticateResponse } from './schema/sasl-authenticate.js'
-import { SaslHandshakeRequest, SaslHandshakeResponse } from './schema/sasl-handshake.js'
-import { ShareAcknowledgeRequest, ShareAcknowledgeResponse } from './schema/share-acknowledge.js'
-import { ShareFetchRequest, ShareFetchResponse } from './schema/share-fetch.js'
+} from './schema/renew-delegation-token.ts'
+import { SaslAuthenticateRequest, SaslAuthenticateResponse } from './schema/sasl-authenticate.ts'
+import { SaslHandshakeRequest, SaslHandshakeResponse } from './schema/sasl-handshake.ts'
+import { ShareAcknowledgeRequest, ShareAcknowledgeResponse } from './schema/share-acknowledge.ts'
+import { ShareFetchRequest, ShareFetchResponse } from './schema/share-fetch.ts'
 import {
   ShareGroupDescribeRequest,
   ShareGroupDescribeResponse,
-} from './schema/share-group-describe.js'
+} from './schema/share-group-describe.ts'
 import {
   ShareGroupHeartbeatRequest,
   ShareGroupHeartbeatResponse,
-} from './schema/share-group-heartbeat.js'
+} from './schema/share-group-heartbeat.ts'
 import {
   StreamsGroupDescribeRequest,
   StreamsGroupDescribeResponse,
-} from './schema/streams-group-describe.js'
+} from './schema/streams-group-describe.ts'
 import {
   StreamsGroupHeartbeatRequest,
   StreamsGroupHeartbeatResponse,
-} from './schema/streams-group-heartbeat.js'
+} from './schema/streams-group-heartbeat.ts'
 import {
   StreamsGroupTopologyDescriptionUpdateRequest,
   StreamsGroupTopologyDescriptionUpdateResponse,
-} from './schema/streams-group-topology-description-update.js'
-import { SyncGroupRequest, SyncGroupResponse } from './schema/sync-group.js'
-import { TxnOffsetCommitRequest, TxnOffsetCommitResponse } from './schema/txn-offset-commit.js'
-import { UnregisterBrokerRequest, UnregisterBrokerResponse } from './schema/unregister-broker.js'
+} from './schema/streams-group-topology-description-update.ts'
+import { SyncGroupRequest, SyncGroupResponse } from './schema/sync-group.ts'
+import { TxnOffsetCommitRequest, TxnOffsetCommitResponse } from './schema/txn-offset-commit.ts'
+import { UnregisterBrokerRequest, UnregisterBrokerResponse } from './schema/unregister-broker.ts'
 import {
   UnregisterControllerRequest,
   UnregisterControllerResponse,
-} from './schema/unregister-controller.js'
-import { UpdateFeaturesRequest, UpdateFeaturesResponse } from './schema/update-features.js'
-import { UpdateRaftVoterRequest, UpdateRaftVoterResponse } from './schema/update-raft-voter.js'
-import { VoteRequest, VoteResponse } from './schema/vote.js'
+} from './schema/unregister-controller.ts'
+import { UpdateFeaturesRequest, UpdateFeaturesResponse } from './schema/update-features.ts'
+import { UpdateRaftVoterRequest, UpdateRaftVoterResponse } from './schema/update-raft-voter.ts'
+import { VoteRequest, VoteResponse } from './schema/vote.ts'
 import {
   WriteShareGroupStateRequest,
   WriteShareGroupStateResponse,
-} from './schema/write-share-group-state.js'
-import { WriteTxnMarkersRequest, WriteTxnMarkersResponse } from './schema/write-txn-markers.js'
+} from './schema/write-share-group-state.ts'
+import { WriteTxnMarkersRequest, WriteTxnMarkersResponse } from './schema/write-txn-markers.ts'
 
 /** The kind of listener that serves an API in Apache Kafka. */
 export type ListenerKind = 'broker' | 'controller'

@@ -1,8 +1,8 @@
-import { DecodeError, decode, encodeToBuffer, type Message } from './codec/index.js'
+import { DecodeError, decode, encodeToBuffer, type Message } from './codec/index.ts'
 import {
   ConsumerProtocolAssignment,
   ConsumerProtocolSubscription,
-} from './schema/consumer-protocol.js'
+} from './schema/consumer-protocol.ts'
 
 /**
  * The data that consumers exchange through the classic protocol, which treats it as opaque bytes

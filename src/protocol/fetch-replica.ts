@@ -1,4 +1,4 @@
-import type { FetchRequest } from './schema/fetch.js'
+import type { FetchRequest } from './schema/fetch.ts'
 
 /**
  * Returns the id of the fetching replica, which moved to `replicaState` in version 15. Negative for a

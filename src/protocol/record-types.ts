@@ -1,11 +1,11 @@
-import type { AnyMessage } from './codec/index.js'
-import * as consumerGroup from './schema/consumer-group-records.js'
-import * as classicGroup from './schema/group-records.js'
-import * as metadata from './schema/metadata-records.js'
-import * as shareGroup from './schema/share-group-records.js'
-import * as shareState from './schema/share-state-records.js'
-import * as streamsGroup from './schema/streams-group-records.js'
-import * as transaction from './schema/transaction-records.js'
+import type { AnyMessage } from './codec/index.ts'
+import * as consumerGroup from './schema/consumer-group-records.ts'
+import * as classicGroup from './schema/group-records.ts'
+import * as metadata from './schema/metadata-records.ts'
+import * as shareGroup from './schema/share-group-records.ts'
+import * as shareState from './schema/share-state-records.ts'
+import * as streamsGroup from './schema/streams-group-records.ts'
+import * as transaction from './schema/transaction-records.ts'
 
 /** The records of the metadata log, by their API key. */
 export const metadataRecords: ReadonlyMap<number, AnyMessage> = new Map(

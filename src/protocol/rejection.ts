@@ -1,4 +1,4 @@
-import { type ErrorCode, KafkaError } from './errors.js'
+import { type ErrorCode, KafkaError } from './errors.ts'
 
 /** The cause of a rejected request, which its error code does not identify. It contains no record data. */
 export type RejectionReason =
@@ -66,13 +66,12 @@ export function describeReason(reason: RejectionReason): string {
 
 /** An error with a reason for the log, the journal and the diagnosis. The response does not include the reason. */
 export class RejectionError extends KafkaError {
+  readonly reason: RejectionReason
+
   /** @param message defaults to the error name */
-  constructor(
-    code: ErrorCode,
-    readonly reason: RejectionReason,
-    message?: string,
-  ) {
+  constructor(code: ErrorCode, reason: RejectionReason, message?: string) {
     super(code, message)
+    this.reason = reason
   }
 }
 

@@ -1,4 +1,4 @@
-import { groupBy } from '../util/group-by.js'
+import { groupBy } from '../util/group-by.ts'
 
 export interface TopicPartition {
   readonly topic: string

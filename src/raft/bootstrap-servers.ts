@@ -1,4 +1,4 @@
-import type { NetworkAddress } from '../env/net/network.js'
+import type { NetworkAddress } from '../env/net/network.ts'
 
 /** The id of the first server. Later ids count down, so that none collides with a node id. */
 const FIRST_ID = -2

@@ -1,5 +1,5 @@
-import type { Clock, Timer } from '../env/time/clock.js'
-import { ErrorCode, errorText, KafkaError } from '../protocol/errors.js'
+import type { Clock, Timer } from '../env/time/clock.ts'
+import { ErrorCode, errorText, KafkaError } from '../protocol/errors.ts'
 
 interface Wait {
   readonly offset: number
@@ -11,8 +11,11 @@ interface Wait {
 /** Tracks callers that wait for this leader's records to be committed. */
 export class CommitWaits {
   #waits: Wait[] = []
+  private readonly clock: Clock
 
-  constructor(private readonly clock: Clock) {}
+  constructor(clock: Clock) {
+    this.clock = clock
+  }
 
   /** @returns rejects with a KafkaError on timeout or loss of leadership */
   until(offset: number, timeoutMs: number): Promise<void> {

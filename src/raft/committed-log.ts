@@ -1,9 +1,9 @@
-import { isPromise } from '../util/is-promise.js'
-import type { Effect } from './core/effects.js'
-import { RaftFault } from './core/follower.js'
-import type { CommittedRun } from './listeners.js'
-import { committedBatch, encodeEntries, entryBatches } from './records.js'
-import type { Done, RaftLog } from './storage.js'
+import { isPromise } from '../util/is-promise.ts'
+import type { Effect } from './core/effects.ts'
+import { RaftFault } from './core/follower.ts'
+import type { CommittedRun } from './listeners.ts'
+import { committedBatch, encodeEntries, entryBatches } from './records.ts'
+import type { Done, RaftLog } from './storage.ts'
 
 /** Maximum number of bytes per read for a listener. Larger reads of small batches grow the heap. */
 const READ_BYTES = 16 * 1024
@@ -15,8 +15,11 @@ const READ_BYTES = 16 * 1024
 export class CommittedLog {
   /** By base offset, in order. */
   readonly #recent = new Map<number, CommittedRun>()
+  private readonly log: RaftLog
 
-  constructor(private readonly log: RaftLog) {}
+  constructor(log: RaftLog) {
+    this.log = log
+  }
 
   append(effect: Effect & { type: 'append' }, appendTimestamp: number, done: Done): void {
     const { entries, epoch, baseOffset, endOffset } = effect

@@ -1,33 +1,33 @@
-import type { Logger } from '../env/logger.js'
-import type { NetworkAddress } from '../env/net/network.js'
-import type { Random } from '../env/random.js'
-import type { Clock, Clocks, Timer } from '../env/time/clock.js'
-import { ErrorCode, KafkaError } from '../protocol/errors.js'
-import { completed } from '../util/completed.js'
-import { isError } from '../util/realms.js'
+import type { Logger } from '../env/logger.ts'
+import type { NetworkAddress } from '../env/net/network.ts'
+import type { Random } from '../env/random.ts'
+import type { Clock, Clocks, Timer } from '../env/time/clock.ts'
+import { ErrorCode, KafkaError } from '../protocol/errors.ts'
+import { completed } from '../util/completed.ts'
+import { isError } from '../util/realms.ts'
 import type {
   LeaderAndEpoch,
   OffsetAndEpoch,
   RaftClient,
   RaftListener,
   SnapshotWriter,
-} from './client.js'
-import { CommitWaits } from './commit-waits.js'
-import { CommittedLog } from './committed-log.js'
-import { RaftCore } from './core/core.js'
-import { RaftFault } from './core/follower.js'
-import type { RaftRequest } from './core/messages.js'
-import { defaultRaftConfig, type RaftConfig } from './core/replica.js'
-import type { VoterChange } from './core/voter-changes.js'
-import { EffectPerformer, EffectQueue } from './effect-performer.js'
-import { Listeners } from './listeners.js'
-import { requireOneBatch } from './records.js'
-import { Replies, type Reply } from './replies.js'
-import { defaultSnapshotRetention, type SnapshotRetention, Snapshots } from './snapshots.js'
-import type { RaftStorage } from './storage.js'
-import type { RaftTransport } from './transport.js'
-import type { VoterHistory } from './voter-history.js'
-import type { ReplicaKey, VoterEndpoint, VoterSet } from './voter-set.js'
+} from './client.ts'
+import { CommitWaits } from './commit-waits.ts'
+import { CommittedLog } from './committed-log.ts'
+import { RaftCore } from './core/core.ts'
+import { RaftFault } from './core/follower.ts'
+import type { RaftRequest } from './core/messages.ts'
+import { defaultRaftConfig, type RaftConfig } from './core/replica.ts'
+import type { VoterChange } from './core/voter-changes.ts'
+import { EffectPerformer, EffectQueue } from './effect-performer.ts'
+import { Listeners } from './listeners.ts'
+import { requireOneBatch } from './records.ts'
+import { Replies, type Reply } from './replies.ts'
+import { defaultSnapshotRetention, type SnapshotRetention, Snapshots } from './snapshots.ts'
+import type { RaftStorage } from './storage.ts'
+import type { RaftTransport } from './transport.ts'
+import type { VoterHistory } from './voter-history.ts'
+import type { ReplicaKey, VoterEndpoint, VoterSet } from './voter-set.ts'
 
 export interface RaftDriverOptions {
   readonly key: ReplicaKey
@@ -403,11 +403,13 @@ export class RaftDriver implements RaftClient {
 class WakeUp {
   #timer: Timer | undefined
   #dueMs = Number.POSITIVE_INFINITY
+  private readonly clock: Clock
+  private readonly callback: () => void
 
-  constructor(
-    private readonly clock: Clock,
-    private readonly callback: () => void,
-  ) {}
+  constructor(clock: Clock, callback: () => void) {
+    this.clock = clock
+    this.callback = callback
+  }
 
   /** Only ever moves the deadline earlier, because an early callback is harmless. */
   noLaterThan(timeMs: number): void {

@@ -1,15 +1,15 @@
-import type { Logger } from '../env/logger.js'
-import type { Clock } from '../env/time/clock.js'
-import type { OffsetAndEpoch } from './client.js'
-import type { CommitWaits } from './commit-waits.js'
-import type { CommittedLog } from './committed-log.js'
-import type { Effect } from './core/effects.js'
-import type { RaftResponse } from './core/messages.js'
-import type { Listeners } from './listeners.js'
-import type { Replies } from './replies.js'
-import type { Snapshots } from './snapshots.js'
-import type { Done, RaftStorage } from './storage.js'
-import type { RaftTransport } from './transport.js'
+import type { Logger } from '../env/logger.ts'
+import type { Clock } from '../env/time/clock.ts'
+import type { OffsetAndEpoch } from './client.ts'
+import type { CommitWaits } from './commit-waits.ts'
+import type { CommittedLog } from './committed-log.ts'
+import type { Effect } from './core/effects.ts'
+import type { RaftResponse } from './core/messages.ts'
+import type { Listeners } from './listeners.ts'
+import type { Replies } from './replies.ts'
+import type { Snapshots } from './snapshots.ts'
+import type { Done, RaftStorage } from './storage.ts'
+import type { RaftTransport } from './transport.ts'
 
 /** The dependencies needed to perform effects. */
 export interface EffectPerformerOptions {
@@ -34,7 +34,11 @@ export interface EffectPerformerOptions {
 
 /** Performs the core's effects on the disk, the network and the listeners. */
 export class EffectPerformer {
-  constructor(private readonly options: EffectPerformerOptions) {}
+  private readonly options: EffectPerformerOptions
+
+  constructor(options: EffectPerformerOptions) {
+    this.options = options
+  }
 
   /**
    * @param proceed called when later effects may run
@@ -124,12 +128,15 @@ export class EffectQueue {
   #running = false
   #blocked = false
   #stopped = false
+  private readonly perform: (effect: Effect, proceed: () => void) => boolean
 
   /**
    * @param perform performs one effect. If it returns true, the queue blocks until it calls
    *   `proceed`, which it may already have done.
    */
-  constructor(private readonly perform: (effect: Effect, proceed: () => void) => boolean) {}
+  constructor(perform: (effect: Effect, proceed: () => void) => boolean) {
+    this.perform = perform
+  }
 
   /** Whether no effect is queued or blocking. */
   get idle(): boolean {

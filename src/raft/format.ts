@@ -1,15 +1,15 @@
-import type { Disk } from '../env/disk/disk.js'
-import { BOOTSTRAP_FILE } from '../storage/file-names.js'
-import { METADATA_DIRECTORY } from './quorum.js'
+import type { Disk } from '../env/disk/disk.ts'
+import { BOOTSTRAP_FILE } from '../storage/file-names.ts'
+import { METADATA_DIRECTORY } from './quorum.ts'
 import {
   buildDataBatch,
   committedBatch,
   encodeSnapshotFooter,
   encodeSnapshotHeader,
   entryBatches,
-} from './records.js'
-import { snapshotFileName } from './snapshot-files.js'
-import { KRAFT_VERSIONS, type ReplicaKey, type VoterEndpoint, VoterSet } from './voter-set.js'
+} from './records.ts'
+import { snapshotFileName } from './snapshot-files.ts'
+import { KRAFT_VERSIONS, type ReplicaKey, type VoterEndpoint, VoterSet } from './voter-set.ts'
 
 /** A member of the initial voter set. */
 export interface InitialVoter {

@@ -1,5 +1,5 @@
-import { invariant } from '../util/invariant.js'
-import { isPromise } from '../util/is-promise.js'
+import { invariant } from '../util/invariant.ts'
+import { isPromise } from '../util/is-promise.ts'
 import {
   type CommittedBatch,
   type LeaderAndEpoch,
@@ -7,7 +7,7 @@ import {
   type OffsetAndEpoch,
   type RaftListener,
   type Snapshot,
-} from './client.js'
+} from './client.ts'
 
 /** A leader change as reported to listeners. */
 export interface LeaderChange {
@@ -20,12 +20,11 @@ export interface LeaderChange {
 export class Listeners {
   readonly #contexts: ListenerContext[] = []
   #committed: number
+  private readonly source: CommittedSource
 
   /** @param committed the offset before which all records are known to be committed */
-  constructor(
-    private readonly source: CommittedSource,
-    committed: number,
-  ) {
+  constructor(source: CommittedSource, committed: number) {
+    this.source = source
     this.#committed = committed
   }
 
@@ -101,11 +100,13 @@ class ListenerContext {
   #waiting = false
   #pendingChange: PendingLeaderChange | undefined
   #lastReported: LeaderAndEpoch = { leaderId: NO_LEADER, epoch: -1 }
+  readonly listener: RaftListener
+  private readonly source: CommittedSource
 
-  constructor(
-    readonly listener: RaftListener,
-    private readonly source: CommittedSource,
-  ) {}
+  constructor(listener: RaftListener, source: CommittedSource) {
+    this.listener = listener
+    this.source = source
+  }
 
   close(): void {
     this.#closed = true

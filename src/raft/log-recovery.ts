@@ -1,9 +1,9 @@
-import { completed } from '../util/completed.js'
-import type { OffsetAndEpoch } from './client.js'
-import type { EntryBatch } from './core/messages.js'
-import { entryBatches, readControlState } from './records.js'
-import type { RaftLog, SnapshotStore } from './storage.js'
-import { VoterHistory } from './voter-history.js'
+import { completed } from '../util/completed.ts'
+import type { OffsetAndEpoch } from './client.ts'
+import type { EntryBatch } from './core/messages.ts'
+import { entryBatches, readControlState } from './records.ts'
+import type { RaftLog, SnapshotStore } from './storage.ts'
+import { VoterHistory } from './voter-history.ts'
 
 /** Maximum number of bytes per read. Larger reads of small batches grow the heap. */
 const SCAN_BYTES = 16 * 1024

@@ -1,9 +1,9 @@
-import type { Disk } from '../env/disk/disk.js'
-import { parseUuid } from '../protocol/codec/uuid.js'
-import { NO_LEADER } from './client.js'
-import type { QuorumState } from './core/effects.js'
-import type { Done, QuorumStateStore } from './storage.js'
-import { type Membership, NO_DIRECTORY_ID } from './voter-set.js'
+import type { Disk } from '../env/disk/disk.ts'
+import { parseUuid } from '../protocol/codec/uuid.ts'
+import { NO_LEADER } from './client.ts'
+import type { QuorumState } from './core/effects.ts'
+import type { Done, QuorumStateStore } from './storage.ts'
+import { type Membership, NO_DIRECTORY_ID } from './voter-set.ts'
 
 const FILE_NAME = 'quorum-state'
 
@@ -13,14 +13,16 @@ const FILE_NAME = 'quorum-state'
  */
 export class QuorumStateFile implements QuorumStateStore {
   readonly #path: string
+  private readonly disk: Disk
+  private readonly directory: string
+  /** Read at each write, for the current version and voters. */
+  private readonly membership: Membership
 
   /** @param directory the absolute path of the metadata log directory */
-  constructor(
-    private readonly disk: Disk,
-    private readonly directory: string,
-    /** Read at each write, for the current version and voters. */
-    private readonly membership: Membership,
-  ) {
+  constructor(disk: Disk, directory: string, membership: Membership) {
+    this.disk = disk
+    this.directory = directory
+    this.membership = membership
     this.#path = `${directory}/${FILE_NAME}`
   }
 

@@ -1,4 +1,4 @@
-import { decode, encodeToBuffer, type Infer } from '../protocol/codec/index.js'
+import { decode, encodeToBuffer, type Infer } from '../protocol/codec/index.ts'
 import {
   baseOffset,
   batchesOf,
@@ -14,18 +14,18 @@ import {
   maxTimestamp,
   nextOffset,
   partitionLeaderEpoch,
-} from '../protocol/records/index.js'
+} from '../protocol/records/index.ts'
 import {
   KRaftVersionRecord,
   LeaderChangeMessage,
   SnapshotFooterRecord,
   SnapshotHeaderRecord,
   VotersRecord,
-} from '../protocol/schema/control-records.js'
-import type { CommittedBatch } from './client.js'
-import type { Entries } from './core/effects.js'
-import type { EntryBatch } from './core/messages.js'
-import { type Voter, VoterSet } from './voter-set.js'
+} from '../protocol/schema/control-records.ts'
+import type { CommittedBatch } from './client.ts'
+import type { Entries } from './core/effects.ts'
+import type { EntryBatch } from './core/messages.ts'
+import { type Voter, VoterSet } from './voter-set.ts'
 
 /** Kafka's `MAX_BATCH_SIZE_BYTES` of the metadata log. */
 export const MAX_BATCH_BYTES = 8 * 1024 * 1024

@@ -1,10 +1,10 @@
-import { ErrorCode, KafkaError } from '../protocol/errors.js'
-import { isPromise } from '../util/is-promise.js'
-import type { Effect, RequestToken } from './core/effects.js'
-import type { FetchSnapshotResponse, RaftResponse } from './core/messages.js'
-import { entryBatches } from './records.js'
-import type { Snapshots } from './snapshots.js'
-import type { RaftLog } from './storage.js'
+import { ErrorCode, KafkaError } from '../protocol/errors.ts'
+import { isPromise } from '../util/is-promise.ts'
+import type { Effect, RequestToken } from './core/effects.ts'
+import type { FetchSnapshotResponse, RaftResponse } from './core/messages.ts'
+import { entryBatches } from './records.ts'
+import type { Snapshots } from './snapshots.ts'
+import type { RaftLog } from './storage.ts'
 
 export type Reply = (response: RaftResponse) => void
 
@@ -12,16 +12,27 @@ export type Reply = (response: RaftResponse) => void
 export class Replies {
   readonly #waiting = new Map<RequestToken, Reply>()
   #lastToken = 0
+  private readonly log: RaftLog
+  private readonly snapshots: Snapshots
+  private readonly replica: {
+    epoch(): number
+    /** Reports that the log cannot be read. */
+    fail(error: unknown): void
+  }
 
   constructor(
-    private readonly log: RaftLog,
-    private readonly snapshots: Snapshots,
-    private readonly replica: {
+    log: RaftLog,
+    snapshots: Snapshots,
+    replica: {
       epoch(): number
       /** Reports that the log cannot be read. */
       fail(error: unknown): void
     },
-  ) {}
+  ) {
+    this.log = log
+    this.snapshots = snapshots
+    this.replica = replica
+  }
 
   /** @returns the token that identifies the request */
   register(reply: Reply): RequestToken {

@@ -1,6 +1,6 @@
-import type { Disk, DiskFile } from '../env/disk/disk.js'
-import type { OffsetAndEpoch } from './client.js'
-import type { Done, SnapshotFile, SnapshotStore } from './storage.js'
+import type { Disk, DiskFile } from '../env/disk/disk.ts'
+import type { OffsetAndEpoch } from './client.ts'
+import type { Done, SnapshotFile, SnapshotStore } from './storage.ts'
 
 const SUFFIX = '.checkpoint'
 const PART_SUFFIX = '.checkpoint.part'
@@ -24,12 +24,13 @@ export function listSnapshots(disk: Disk, directory: string): OffsetAndEpoch[] {
 export class SnapshotFiles implements SnapshotStore {
   /** Makes part files unique: a snapshot may be written locally and fetched concurrently. */
   #lastPart = 0
+  private readonly disk: Disk
+  private readonly directory: string
 
   /** Removes the part files that a crash left behind. */
-  constructor(
-    private readonly disk: Disk,
-    private readonly directory: string,
-  ) {
+  constructor(disk: Disk, directory: string) {
+    this.disk = disk
+    this.directory = directory
     for (const { name } of disk.list(directory) ?? []) {
       if (name.endsWith(PART_SUFFIX)) disk.remove(`${directory}/${name}`)
     }
@@ -75,14 +76,16 @@ class PartFile implements SnapshotFile {
   #size = 0
   #error: Error | null = null
   #closed = false
+  private readonly disk: Disk
+  private readonly directory: string
+  private readonly path: string
+  readonly id: OffsetAndEpoch
 
-  constructor(
-    private readonly disk: Disk,
-    private readonly directory: string,
-    private readonly path: string,
-    part: number,
-    readonly id: OffsetAndEpoch,
-  ) {
+  constructor(disk: Disk, directory: string, path: string, part: number, id: OffsetAndEpoch) {
+    this.disk = disk
+    this.directory = directory
+    this.path = path
+    this.id = id
     this.#partPath = `${path.slice(0, -SUFFIX.length)}-${part}${PART_SUFFIX}`
     disk.remove(this.#partPath)
     this.#file = disk.open(this.#partPath, { create: true })

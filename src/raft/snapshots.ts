@@ -1,4 +1,4 @@
-import type { OffsetAndEpoch, Snapshot, SnapshotWriter } from './client.js'
+import type { OffsetAndEpoch, Snapshot, SnapshotWriter } from './client.ts'
 import {
   buildDataBatch,
   type ControlState,
@@ -8,9 +8,9 @@ import {
   entryBatches,
   HEADER_BYTES_MAX,
   readControlState,
-} from './records.js'
-import type { Done, SnapshotFile, SnapshotStore } from './storage.js'
-import type { VoterSet } from './voter-set.js'
+} from './records.ts'
+import type { Done, SnapshotFile, SnapshotStore } from './storage.ts'
+import type { VoterSet } from './voter-set.ts'
 
 /** The retention of data that a newer snapshot covers. A negative value means no limit. */
 export interface SnapshotRetention {
@@ -30,11 +30,12 @@ export const defaultSnapshotRetention: SnapshotRetention = {
 export class Snapshots {
   #ids: OffsetAndEpoch[]
   #fetching: SnapshotFile | undefined
+  private readonly store: SnapshotStore
+  private readonly retention: SnapshotRetention
 
-  constructor(
-    private readonly store: SnapshotStore,
-    private readonly retention: SnapshotRetention,
-  ) {
+  constructor(store: SnapshotStore, retention: SnapshotRetention) {
+    this.store = store
+    this.retention = retention
     this.#ids = store.list()
   }
 

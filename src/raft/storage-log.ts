@@ -1,7 +1,7 @@
-import { AppendOrigin, type Log } from '../storage/log/log.js'
-import { isPromise } from '../util/is-promise.js'
-import type { EpochStart } from './core/epoch-history.js'
-import type { Done, RaftLog } from './storage.js'
+import { AppendOrigin, type Log } from '../storage/log/log.ts'
+import { isPromise } from '../util/is-promise.ts'
+import type { EpochStart } from './core/epoch-history.ts'
+import type { Done, RaftLog } from './storage.ts'
 
 /**
  * Adapts a partition log to {@link RaftLog}. An append completes once it is synced. Only one sync
@@ -11,11 +11,13 @@ export class StorageLog implements RaftLog {
   /** Written and waiting for the next sync. */
   #written: Done[] = []
   #syncing = false
+  private readonly log: Log
+  private readonly rollBytes
 
-  constructor(
-    private readonly log: Log,
-    private readonly rollBytes = Number.POSITIVE_INFINITY,
-  ) {}
+  constructor(log: Log, rollBytes = Number.POSITIVE_INFINITY) {
+    this.log = log
+    this.rollBytes = rollBytes
+  }
 
   get startOffset(): number {
     return this.log.logStartOffset

@@ -1,6 +1,6 @@
-import type { OffsetAndEpoch } from './client.js'
-import type { QuorumState } from './core/effects.js'
-import type { EpochStart } from './core/epoch-history.js'
+import type { OffsetAndEpoch } from './client.ts'
+import type { QuorumState } from './core/effects.ts'
+import type { EpochStart } from './core/epoch-history.ts'
 
 /** A completion callback. It is called once, possibly synchronously. */
 export type Done = (error: Error | null) => void

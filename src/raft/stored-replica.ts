@@ -1,8 +1,8 @@
-import type { Disk } from '../env/disk/disk.js'
-import { LOG_SUFFIX } from '../storage/file-names.js'
-import { METADATA_DIRECTORY } from './quorum.js'
-import { readQuorumState } from './quorum-state-file.js'
-import { entryBatches } from './records.js'
+import type { Disk } from '../env/disk/disk.ts'
+import { LOG_SUFFIX } from '../storage/file-names.ts'
+import { METADATA_DIRECTORY } from './quorum.ts'
+import { readQuorumState } from './quorum-state-file.ts'
+import { entryBatches } from './records.ts'
 
 /** The metadata log of a stopped node. */
 export interface StoredReplica {

@@ -1,5 +1,5 @@
-import type { NetworkAddress } from '../env/net/network.js'
-import type { RaftRequest, RaftResponse } from './core/messages.js'
+import type { NetworkAddress } from '../env/net/network.ts'
+import type { RaftRequest, RaftResponse } from './core/messages.ts'
 
 /** Sends a replica's requests to its peers. */
 export interface RaftTransport {

@@ -1,13 +1,13 @@
-import type { Effect } from './core/effects.js'
-import type { EntryBatch } from './core/messages.js'
+import type { Effect } from './core/effects.ts'
+import type { EntryBatch } from './core/messages.ts'
 import {
   applyControlBatch,
   type ControlState,
   entryBatches,
   HEADER_BYTES_MAX,
   readControlState,
-} from './records.js'
-import { type Membership, type ReplicaKey, VoterSet } from './voter-set.js'
+} from './records.ts'
+import { type Membership, type ReplicaKey, VoterSet } from './voter-set.ts'
 
 const NO_BYTES = Buffer.alloc(0)
 

@@ -1,12 +1,12 @@
-import { createHmac, timingSafeEqual } from '../env/crypto.js'
-import type { Random } from '../env/random.js'
-import type { Clock } from '../env/time/clock.js'
-import type { MetadataImage } from '../metadata/image.js'
-import type { RecordData } from '../metadata/record.js'
-import type { CreateDelegationTokenRequest } from '../protocol/schema/create-delegation-token.js'
-import type { ScramCredential, TokenLookup } from './sasl/credentials.js'
-import { randomText, scramCredential } from './sasl/scram/formulas.js'
-import { ScramMechanism, type ScramMechanismName } from './sasl/scram/mechanism.js'
+import { createHmac, timingSafeEqual } from '../env/crypto.ts'
+import type { Random } from '../env/random.ts'
+import type { Clock } from '../env/time/clock.ts'
+import type { MetadataImage } from '../metadata/image.ts'
+import type { RecordData } from '../metadata/record.ts'
+import type { CreateDelegationTokenRequest } from '../protocol/schema/create-delegation-token.ts'
+import type { ScramCredential, TokenLookup } from './sasl/credentials.ts'
+import { randomText, scramCredential } from './sasl/scram/formulas.ts'
+import { ScramMechanism, type ScramMechanismName } from './sasl/scram/mechanism.ts'
 
 export type DelegationToken = RecordData<'DelegationTokenRecord'>
 

@@ -1,4 +1,4 @@
-import type { Random } from '../env/random.js'
+import type { Random } from '../env/random.ts'
 
 /** Suffixes of a segment's files. */
 export const LOG_SUFFIX = '.log'

@@ -3,8 +3,8 @@ import {
   compressionType,
   HEADER_SIZE,
   recordsCount,
-} from '../protocol/records/batch.js'
-import { zstdFrames } from '../protocol/records/zstd-frame.js'
+} from '../protocol/records/batch.ts'
+import { zstdFrames } from '../protocol/records/zstd-frame.ts'
 
 /*
  * Limits on the work that one batch may cause on the event loop. Each allows a few milliseconds,

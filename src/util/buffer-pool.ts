@@ -1,4 +1,4 @@
-import { invariant } from './invariant.js'
+import { invariant } from './invariant.ts'
 
 /** Defined in the test build, which overwrites released buffers to expose any use after release. */
 declare const SAMSA_POISONS: boolean | undefined
@@ -31,8 +31,11 @@ export class BufferPool {
   readonly #freeLists = new Map<number, FreeList>()
   readonly #inUse = new WeakSet<ArrayBufferLike>()
   #idleBytes = 0
+  private readonly maxIdleBytes
 
-  constructor(private readonly maxIdleBytes = DEFAULT_MAX_IDLE_BYTES) {}
+  constructor(maxIdleBytes = DEFAULT_MAX_IDLE_BYTES) {
+    this.maxIdleBytes = maxIdleBytes
+  }
 
   /** Bytes retained for reuse. */
   get idleBytes(): number {

@@ -1,6 +1,6 @@
 // Parses the numbers and lists that a user types, in a command or in a form. `label` names the option or the field.
 
-import { durationMs } from './duration.js'
+import { durationMs } from './duration.ts'
 
 /** A longer range of partitions is a typing error, and would fill the memory. */
 const MAX_RANGE = 100_000

@@ -6,7 +6,11 @@
 
 /** A number in its source spelling, with every digit preserved. */
 export class JsonNumber {
-  constructor(readonly text: string) {}
+  readonly text: string
+
+  constructor(text: string) {
+    this.text = text
+  }
 }
 
 /** A JSON value. Objects are maps, so keys such as `__proto__` and `1` keep their order and meaning. */
@@ -57,16 +61,17 @@ export type JsonErrorKind = 'syntax' | 'depth' | 'numberLength' | 'duplicateKey'
 export class JsonError extends SyntaxError {
   readonly line: number
   readonly column: number
+  readonly kind: JsonErrorKind
+  /** The message without the position. */
+  readonly reason: string
+  readonly offset: number
 
-  constructor(
-    readonly kind: JsonErrorKind,
-    /** The message without the position. */
-    readonly reason: string,
-    text: string,
-    readonly offset: number,
-  ) {
+  constructor(kind: JsonErrorKind, reason: string, text: string, offset: number) {
     const { line, column } = positionAt(text, offset)
     super(`${reason} at line ${line}, column ${column}`)
+    this.kind = kind
+    this.reason = reason
+    this.offset = offset
     this.line = line
     this.column = column
   }
@@ -141,12 +146,15 @@ const SPACE = 0x20
 class Reader<T> {
   #offset = 0
   #sliceEnd = SLICE_LENGTH
+  private readonly text: string
+  private readonly builder: JsonBuilder<T>
+  private readonly options: JsonOptions
 
-  constructor(
-    private readonly text: string,
-    private readonly builder: JsonBuilder<T>,
-    private readonly options: JsonOptions,
-  ) {}
+  constructor(text: string, builder: JsonBuilder<T>, options: JsonOptions) {
+    this.text = text
+    this.builder = builder
+    this.options = options
+  }
 
   read(): T {
     return this.#whole(this.#value(0))

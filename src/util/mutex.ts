@@ -1,4 +1,4 @@
-import { Queue } from './queue.js'
+import { Queue } from './queue.ts'
 
 /** Runs asynchronous operations one at a time, in FIFO order. */
 export class Mutex {

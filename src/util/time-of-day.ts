@@ -1,4 +1,4 @@
-import { NANOS_PER_MS, parseDateTime } from './iso-8601.js'
+import { NANOS_PER_MS, parseDateTime } from './iso-8601.ts'
 
 /**
  * Parses a time of the current day, such as `9:30`, `14:30:15.250` or `14:30Z`. Without a zone, it is local.

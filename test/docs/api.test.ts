@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs'
 import t from 'tap'
-import { apiReference } from '../../scripts/docs/api-reference.js'
+import { apiReference } from '../../scripts/docs/api-reference.ts'
 
 const page = readFileSync('docs/reference/api.md', 'utf8')
 

@@ -3,13 +3,13 @@ import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } f
 import { dirname, join, resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import t from 'tap'
-import { createCommands } from '../support/apache-kafka/shell-commands.js'
-import { MAIN } from '../support/samsa-command.js'
-import { runInSandbox } from '../support/sandbox.js'
-import { temporaryDirectory } from '../support/teardown.js'
-import { pairs } from '../support/wire/frames.js'
-import { pcapngOf } from '../support/wire/pcap.js'
-import { documentedExamples, NOT_RUN } from './commands/examples.js'
+import { createCommands } from '../support/apache-kafka/shell-commands.ts'
+import { MAIN } from '../support/samsa-command.ts'
+import { runInSandbox } from '../support/sandbox.ts'
+import { temporaryDirectory } from '../support/teardown.ts'
+import { pairs } from '../support/wire/frames.ts'
+import { pcapngOf } from '../support/wire/pcap.ts'
+import { documentedExamples, NOT_RUN } from './commands/examples.ts'
 
 // The command is copied, because another part writes the playground next to the original.
 const dist = mkdtempSync(resolve('build/documented-'))

@@ -1,12 +1,12 @@
 import { readFileSync } from 'node:fs'
 import t from 'tap'
-import { withCommandTables } from '../../scripts/docs/commands.js'
-import { compatibility } from '../../scripts/docs/compatibility.js'
-import { kafkaSuiteHeadline } from '../../scripts/docs/kafka-suite.js'
-import { problems } from '../../scripts/docs/problems.js'
-import { settings } from '../../scripts/docs/settings.js'
-import { COMMAND_NAMES, loadDefinition, parseCommandLine } from '../../src/tools/cli/program.js'
-import { runCommand } from '../../src/tools/cli/run.js'
+import { withCommandTables } from '../../scripts/docs/commands.ts'
+import { compatibility } from '../../scripts/docs/compatibility.ts'
+import { kafkaSuiteHeadline } from '../../scripts/docs/kafka-suite.ts'
+import { problems } from '../../scripts/docs/problems.ts'
+import { settings } from '../../scripts/docs/settings.ts'
+import { COMMAND_NAMES, loadDefinition, parseCommandLine } from '../../src/tools/cli/program.ts'
+import { runCommand } from '../../src/tools/cli/run.ts'
 
 t.test('COMPATIBILITY.md is up to date (npm run compatibility)', async (t) => {
   t.equal(readFileSync('COMPATIBILITY.md', 'utf8'), await compatibility())

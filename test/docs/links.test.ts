@@ -2,8 +2,8 @@ import { execFileSync } from 'node:child_process'
 import { cpSync, existsSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import t from 'tap'
-import { run } from '../support/run.js'
-import { temporaryDirectory } from '../support/teardown.js'
+import { run } from '../support/run.ts'
+import { temporaryDirectory } from '../support/teardown.ts'
 
 const pages = execFileSync('git', ['ls-files', '*.md'], { encoding: 'utf8' }).trim().split('\n')
 const LINK = /\]\((?!https?:)([^)#\s]*)(?:#([^)]+))?\)/g

@@ -6,7 +6,7 @@ import {
   type PageBenchmark,
   PERFORMANCE_PAGE,
   readSections,
-} from '../../bench/support/performance-page.js'
+} from '../../bench/support/performance-page.ts'
 
 /** The cells of the performance page that a row of the README repeats. */
 interface Source {

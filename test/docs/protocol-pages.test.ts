@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import t from 'tap'
-import { protocolPages } from '../../scripts/docs/protocol-pages/pages.js'
+import { protocolPages } from '../../scripts/docs/protocol-pages/pages.ts'
 
 t.test('docs/protocol is up to date (npm run protocol)', async (t) => {
   const pages = await protocolPages()

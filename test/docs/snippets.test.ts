@@ -3,8 +3,8 @@ import { join, resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { build, type Plugin } from 'esbuild'
 import t from 'tap'
-import { manualPages, moduleOf, type Snippet, snippetsOf } from '../support/doc-snippets.js'
-import { run } from '../support/run.js'
+import { manualPages, moduleOf, type Snippet, snippetsOf } from '../support/doc-snippets.ts'
+import { run } from '../support/run.ts'
 
 /** Languages of executable snippets. */
 const PROGRAMS = new Set(['ts', 'js'])

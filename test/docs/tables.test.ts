@@ -1,11 +1,11 @@
 import { readFileSync } from 'node:fs'
 import { Kafka } from 'kafkajs'
 import t from 'tap'
-import { type FaultSpec, startBroker } from '../../src/index.js'
-import { ConfigResourceType } from '../../src/metadata/config/resource.js'
-import { faultKinds } from '../../src/tools/embedded/faults/check-spec.js'
-import { profileProperties } from '../../src/tools/embedded/options/profiles.js'
-import { ControlFixture } from '../support/harness/control/control-fixture.js'
+import { type FaultSpec, startBroker } from '../../src/index.ts'
+import { ConfigResourceType } from '../../src/metadata/config/resource.ts'
+import { faultKinds } from '../../src/tools/embedded/faults/check-spec.ts'
+import { profileProperties } from '../../src/tools/embedded/options/profiles.ts'
+import { ControlFixture } from '../support/harness/control/control-fixture.ts'
 
 const FAULTS = 'docs/reference/testing/faults.md'
 

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t from 'tap'
-import * as samsa from '../../src/index.js'
+import * as samsa from '../../src/index.ts'
 
 const page = readFileSync('docs/troubleshooting/tests.md', 'utf8')
 const entries = page.split(/^### /m).slice(1)

@@ -2,10 +2,10 @@
 import { mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import t from 'tap'
-import { type Snippet, snippetsOf } from '../support/doc-snippets.js'
-import { run } from '../support/run.js'
-import { runInSandbox } from '../support/sandbox.js'
-import { temporaryDirectory } from '../support/teardown.js'
+import { type Snippet, snippetsOf } from '../support/doc-snippets.ts'
+import { run } from '../support/run.ts'
+import { runInSandbox } from '../support/sandbox.ts'
+import { temporaryDirectory } from '../support/teardown.ts'
 
 const built = await run(process.execPath, ['scripts/build.mjs'], { timeoutMs: 300_000 })
 if (built.code !== 0) throw new Error(built.stderr)

@@ -1,11 +1,11 @@
 import t from 'tap'
-import { systemRandom } from '../../src/env/random.js'
-import { startBroker } from '../../src/index.js'
-import { installApacheKafka } from '../support/apache-kafka/apache-kafka.js'
-import { apacheKafkaDecisions, firstDifference } from '../support/authorizer/decisions.js'
-import { querySets } from '../support/authorizer/queries.js'
-import { runAclCommands } from './authorizer/commands.js'
-import { withApacheKafka } from './support/brokers.js'
+import { systemRandom } from '../../src/env/random.ts'
+import { startBroker } from '../../src/index.ts'
+import { installApacheKafka } from '../support/apache-kafka/apache-kafka.ts'
+import { apacheKafkaDecisions, firstDifference } from '../support/authorizer/decisions.ts'
+import { querySets } from '../support/authorizer/queries.ts'
+import { runAclCommands } from './authorizer/commands.ts'
+import { withApacheKafka } from './support/brokers.ts'
 
 const SETS = 1000
 

@@ -3,10 +3,10 @@
 // A broker is `samsa` or `apache-kafka` (a new one for each script), `recordings` (Apache Kafka's recorded
 // responses), or the HOST:PORT of an empty broker. The default compares samsa with the recordings.
 
-import { scriptsNamed } from './scripts/index.js'
-import { scriptRunnerOf } from './support/brokers.js'
-import { unexpectedDifferences } from './support/deviations.js'
-import { readDeviations } from './support/recordings.js'
+import { scriptsNamed } from './scripts/index.ts'
+import { scriptRunnerOf } from './support/brokers.ts'
+import { unexpectedDifferences } from './support/deviations.ts'
+import { readDeviations } from './support/recordings.ts'
 
 const [broker = 'samsa', referenceBroker = 'recordings', ...names] = process.argv.slice(2)
 for (const script of scriptsNamed(names)) {

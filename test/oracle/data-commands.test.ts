@@ -2,11 +2,11 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t from 'tap'
-import { launchApacheKafka, reachable } from '../support/apache-kafka/apache-kafka.js'
-import { freePorts } from '../support/ports.js'
-import { samsa } from '../support/samsa-command.js'
-import { temporaryDirectory } from '../support/teardown.js'
-import { until } from '../support/until.js'
+import { launchApacheKafka, reachable } from '../support/apache-kafka/apache-kafka.ts'
+import { freePorts } from '../support/ports.ts'
+import { samsa } from '../support/samsa-command.ts'
+import { temporaryDirectory } from '../support/teardown.ts'
+import { until } from '../support/until.ts'
 
 const STARTING_MS = 120_000
 const VALUES = Array.from({ length: 3000 }, (_, i) => `r${i}`.padEnd(1000, '.'))

@@ -1,13 +1,13 @@
 import { join } from 'node:path'
 import t from 'tap'
-import { ApiKey } from '../../src/protocol/api-keys.js'
-import { ErrorCode, errorName } from '../../src/protocol/errors.js'
-import { installApacheKafka, missingForApacheKafka } from '../support/apache-kafka/apache-kafka.js'
-import { Cluster } from '../support/chaos/cluster.js'
-import { nodeName } from '../support/chaos/network.js'
-import { Timeline } from '../support/chaos/timeline.js'
-import { KeyType } from '../support/cluster/coordinator.js'
-import type { Body } from '../support/requests/session.js'
+import { ApiKey } from '../../src/protocol/api-keys.ts'
+import { ErrorCode, errorName } from '../../src/protocol/errors.ts'
+import { installApacheKafka, missingForApacheKafka } from '../support/apache-kafka/apache-kafka.ts'
+import { Cluster } from '../support/chaos/cluster.ts'
+import { nodeName } from '../support/chaos/network.ts'
+import { Timeline } from '../support/chaos/timeline.ts'
+import { KeyType } from '../support/cluster/coordinator.ts'
+import type { Body } from '../support/requests/session.ts'
 import {
   initBody,
   type Producer,
@@ -15,10 +15,10 @@ import {
   producerOf,
   type Topic,
   transactionalBatch,
-} from '../support/requests/transaction-requests.js'
-import { request } from '../support/samsa-command.js'
-import { temporaryDirectory } from '../support/teardown.js'
-import { until } from '../support/until.js'
+} from '../support/requests/transaction-requests.ts'
+import { request } from '../support/samsa-command.ts'
+import { temporaryDirectory } from '../support/teardown.ts'
+import { until } from '../support/until.ts'
 
 const missing = missingForApacheKafka()
 const CONTROLLER = 1
@@ -26,7 +26,11 @@ const WITHIN_MS = 120_000
 
 /** Sends a transactional producer's requests to specific nodes. */
 class Requester {
-  constructor(private readonly cluster: Cluster) {}
+  private readonly cluster: Cluster
+
+  constructor(cluster: Cluster) {
+    this.cluster = cluster
+  }
 
   /** Retries the request until the response satisfies `isWanted`. */
   request(

@@ -1,13 +1,13 @@
 // Tests the comparison itself: marking an exchange as a deviation must not exempt it from checking, and
 // equal responses must still have the errors that their step expects.
 import t from 'tap'
-import { ErrorCode } from '../../src/protocol/errors.js'
-import { type Exchange, Session } from '../support/requests/session.js'
-import type { RequestOutcome } from '../support/wire-client.js'
-import { scripts } from './scripts/index.js'
-import { assertSameResponses } from './support/assert-responses.js'
-import { deviationsIn } from './support/deviations.js'
-import { readDeviations, readRecording, writeRecording } from './support/recordings.js'
+import { ErrorCode } from '../../src/protocol/errors.ts'
+import { type Exchange, Session } from '../support/requests/session.ts'
+import type { RequestOutcome } from '../support/wire-client.ts'
+import { scripts } from './scripts/index.ts'
+import { assertSameResponses } from './support/assert-responses.ts'
+import { deviationsIn } from './support/deviations.ts'
+import { readDeviations, readRecording, writeRecording } from './support/recordings.ts'
 
 /** Returns the labels of the exchanges that fail the comparison. */
 function failures(actual: Exchange[], kafka: Exchange[], expected: Exchange[]): unknown[] {

@@ -1,7 +1,7 @@
 import t from 'tap'
-import { startApacheKafka } from '../support/apache-kafka/apache-kafka.js'
-import { testCommonCommands } from '../support/everyday.js'
-import { temporaryDirectory } from '../support/teardown.js'
+import { startApacheKafka } from '../support/apache-kafka/apache-kafka.ts'
+import { testCommonCommands } from '../support/everyday.ts'
+import { temporaryDirectory } from '../support/teardown.ts'
 
 t.test('the client commands work against Apache Kafka', async (t) => {
   const kafka = await startApacheKafka({ directory: temporaryDirectory(t) })

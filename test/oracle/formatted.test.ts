@@ -3,8 +3,8 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t, { type Test } from 'tap'
-import { runTool as runOwnTool } from '../../src/tools/cli/kafka-tools/run.js'
-import { runCommand } from '../../src/tools/cli/run.js'
+import { runTool as runOwnTool } from '../../src/tools/cli/kafka-tools/run.ts'
+import { runCommand } from '../../src/tools/cli/run.ts'
 import {
   type ApacheKafkaOptions,
   configureApacheKafka,
@@ -12,13 +12,13 @@ import {
   missingForApacheKafka,
   runTool,
   startApacheKafka,
-} from '../support/apache-kafka/apache-kafka.js'
-import { containing } from '../support/assert-match.js'
-import { freePorts } from '../support/ports.js'
-import { Samsa, samsa } from '../support/samsa-command.js'
-import { ciOrSoak } from '../support/soak.js'
-import { type Teardown, temporaryDirectory } from '../support/teardown.js'
-import { until } from '../support/until.js'
+} from '../support/apache-kafka/apache-kafka.ts'
+import { containing } from '../support/assert-match.ts'
+import { freePorts } from '../support/ports.ts'
+import { Samsa, samsa } from '../support/samsa-command.ts'
+import { ciOrSoak } from '../support/soak.ts'
+import { type Teardown, temporaryDirectory } from '../support/teardown.ts'
+import { until } from '../support/until.ts'
 
 const missing = missingForApacheKafka()
 const CLUSTER_ID = 'c2Ftc2EtdGVzdC1jbHVzdA'
@@ -30,11 +30,15 @@ type Kind = 'samsa' | 'Apache Kafka'
 
 /** Formats directories with one implementation, and starts the other on them. */
 class Nodes {
-  constructor(
-    private readonly t: Teardown,
-    private readonly formatter: Kind,
-    private readonly starter: Kind,
-  ) {}
+  private readonly t: Teardown
+  private readonly formatter: Kind
+  private readonly starter: Kind
+
+  constructor(t: Teardown, formatter: Kind, starter: Kind) {
+    this.t = t
+    this.formatter = formatter
+    this.starter = starter
+  }
 
   async start(options: ApacheKafkaOptions, args: readonly string[]): Promise<string> {
     const { propertiesFile: file } = await configureApacheKafka(options)

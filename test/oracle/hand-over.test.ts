@@ -1,12 +1,12 @@
 // Runs the commands of the migration guide, from samsa to Apache Kafka and back, while clients keep working.
 import { readFileSync } from 'node:fs'
 import t from 'tap'
-import { installApacheKafka, missingForApacheKafka } from '../support/apache-kafka/apache-kafka.js'
-import { compileJava } from '../support/clients/java.js'
-import { type Snippet, snippetsOf } from '../support/doc-snippets.js'
-import { temporaryDirectory } from '../support/teardown.js'
-import { Clients } from './hand-over/clients.js'
-import { Machines } from './hand-over/machines.js'
+import { installApacheKafka, missingForApacheKafka } from '../support/apache-kafka/apache-kafka.ts'
+import { compileJava } from '../support/clients/java.ts'
+import { type Snippet, snippetsOf } from '../support/doc-snippets.ts'
+import { temporaryDirectory } from '../support/teardown.ts'
+import { Clients } from './hand-over/clients.ts'
+import { Machines } from './hand-over/machines.ts'
 
 const missing = missingForApacheKafka()
 const PAGE = 'docs/guides/operations/moving-to-apache-kafka.md'

@@ -2,12 +2,12 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t from 'tap'
 import { parse } from 'yaml'
-import { runCommand } from '../../src/tools/cli/run.js'
-import { launchApacheKafka, reachable } from '../support/apache-kafka/apache-kafka.js'
-import { freePorts } from '../support/ports.js'
-import { Samsa, samsa } from '../support/samsa-command.js'
-import { temporaryDirectory } from '../support/teardown.js'
-import { until } from '../support/until.js'
+import { runCommand } from '../../src/tools/cli/run.ts'
+import { launchApacheKafka, reachable } from '../support/apache-kafka/apache-kafka.ts'
+import { freePorts } from '../support/ports.ts'
+import { Samsa, samsa } from '../support/samsa-command.ts'
+import { temporaryDirectory } from '../support/teardown.ts'
+import { until } from '../support/until.ts'
 
 const STARTING_MS = 120_000
 

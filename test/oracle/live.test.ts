@@ -1,12 +1,12 @@
 import t from 'tap'
-import { missingForApacheKafka } from '../support/apache-kafka/apache-kafka.js'
-import { ciOrSoak } from '../support/soak.js'
-import { scripts, scriptsNamed } from './scripts/index.js'
-import { assertSameResponses } from './support/assert-responses.js'
-import { apacheKafka, samsa } from './support/brokers.js'
-import { differencesOf } from './support/difference.js'
-import { readDeviations, readRecording } from './support/recordings.js'
-import type { Script } from './support/script.js'
+import { missingForApacheKafka } from '../support/apache-kafka/apache-kafka.ts'
+import { ciOrSoak } from '../support/soak.ts'
+import { scripts, scriptsNamed } from './scripts/index.ts'
+import { assertSameResponses } from './support/assert-responses.ts'
+import { apacheKafka, samsa } from './support/brokers.ts'
+import { differencesOf } from './support/difference.ts'
+import { readDeviations, readRecording } from './support/recordings.ts'
+import type { Script } from './support/script.ts'
 
 const missing = missingForApacheKafka()
 const MAX_ATTEMPTS = 3

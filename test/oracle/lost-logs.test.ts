@@ -2,15 +2,15 @@
 import fs from 'node:fs'
 import { join } from 'node:path'
 import t, { type Test } from 'tap'
-import { ApiKey } from '../../src/protocol/api-keys.js'
-import { setBaseOffset } from '../../src/protocol/records/batch.js'
-import { startApacheKafka } from '../support/apache-kafka/apache-kafka.js'
-import { snippetsOf } from '../support/doc-snippets.js'
-import { freePorts } from '../support/ports.js'
-import { run } from '../support/run.js'
-import { MAIN, request, Samsa } from '../support/samsa-command.js'
-import { temporaryDirectory } from '../support/teardown.js'
-import { until } from '../support/until.js'
+import { ApiKey } from '../../src/protocol/api-keys.ts'
+import { setBaseOffset } from '../../src/protocol/records/batch.ts'
+import { startApacheKafka } from '../support/apache-kafka/apache-kafka.ts'
+import { snippetsOf } from '../support/doc-snippets.ts'
+import { freePorts } from '../support/ports.ts'
+import { run } from '../support/run.ts'
+import { MAIN, request, Samsa } from '../support/samsa-command.ts'
+import { temporaryDirectory } from '../support/teardown.ts'
+import { until } from '../support/until.ts'
 
 const CONTROLLER = 0
 const PAGE = 'docs/guides/operations/log-directories.md'
@@ -23,11 +23,12 @@ type Implementation = 'samsa' | 'Apache Kafka'
 class Cluster {
   readonly nodes = new Map<number, Samsa>()
   readonly #directory: string
+  private readonly t: Test
+  private readonly ports: readonly number[]
 
-  private constructor(
-    private readonly t: Test,
-    private readonly ports: readonly number[],
-  ) {
+  private constructor(t: Test, ports: readonly number[]) {
+    this.t = t
+    this.ports = ports
     this.#directory = temporaryDirectory(t)
   }
 

@@ -1,19 +1,19 @@
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t, { type Test } from 'tap'
-import { ApiKey } from '../../src/protocol/api-keys.js'
+import { ApiKey } from '../../src/protocol/api-keys.ts'
 import {
   CLUSTER_ID,
   installApacheKafka,
   missingForApacheKafka,
   runTool,
   startApacheKafka,
-} from '../support/apache-kafka/apache-kafka.js'
-import { containing } from '../support/assert-match.js'
-import { freePorts } from '../support/ports.js'
-import { request, Samsa } from '../support/samsa-command.js'
-import { temporaryDirectory } from '../support/teardown.js'
-import { until } from '../support/until.js'
+} from '../support/apache-kafka/apache-kafka.ts'
+import { containing } from '../support/assert-match.ts'
+import { freePorts } from '../support/ports.ts'
+import { request, Samsa } from '../support/samsa-command.ts'
+import { temporaryDirectory } from '../support/teardown.ts'
+import { until } from '../support/until.ts'
 
 const missing = missingForApacheKafka()
 const [SAMSA, KAFKA] = [1, 2]

@@ -1,9 +1,9 @@
 import kafkajs from 'kafkajs'
 import t from 'tap'
-import { installApacheKafka, missingForApacheKafka } from '../support/apache-kafka/apache-kafka.js'
-import { sameLog } from '../support/same-log.js'
-import { temporaryDirectory } from '../support/teardown.js'
-import { MixedNodes } from './support/mixed-nodes.js'
+import { installApacheKafka, missingForApacheKafka } from '../support/apache-kafka/apache-kafka.ts'
+import { sameLog } from '../support/same-log.ts'
+import { temporaryDirectory } from '../support/teardown.ts'
+import { MixedNodes } from './support/mixed-nodes.ts'
 
 const missing = missingForApacheKafka()
 const TOPIC = 'secured'

@@ -1,11 +1,11 @@
 import t from 'tap'
-import { installApacheKafka, missingForApacheKafka } from '../support/apache-kafka/apache-kafka.js'
-import { clientOf, copySteps, PARTITIONS, TOPIC } from '../support/copier.js'
-import { NODES } from '../support/node-processes.js'
-import { sameLog } from '../support/same-log.js'
-import { ciOrSoak } from '../support/soak.js'
-import { temporaryDirectory } from '../support/teardown.js'
-import { type Kind, MixedNodes } from './support/mixed-nodes.js'
+import { installApacheKafka, missingForApacheKafka } from '../support/apache-kafka/apache-kafka.ts'
+import { clientOf, copySteps, PARTITIONS, TOPIC } from '../support/copier.ts'
+import { NODES } from '../support/node-processes.ts'
+import { sameLog } from '../support/same-log.ts'
+import { ciOrSoak } from '../support/soak.ts'
+import { temporaryDirectory } from '../support/teardown.ts'
+import { type Kind, MixedNodes } from './support/mixed-nodes.ts'
 
 const missing = missingForApacheKafka()
 const PROPERTIES = {

@@ -1,8 +1,8 @@
 // Prints a broker's responses to the scripts, one JSON line per exchange:
 //   npx tsx test/oracle/print.ts HOST:PORT [SCRIPT ...]
 
-import { scriptsNamed } from './scripts/index.js'
-import { runScript } from './support/run-script.js'
+import { scriptsNamed } from './scripts/index.ts'
+import { runScript } from './support/run-script.ts'
 
 const [bootstrap = '127.0.0.1:9092', ...names] = process.argv.slice(2)
 for (const script of scriptsNamed(names)) {

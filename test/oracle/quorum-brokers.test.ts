@@ -1,18 +1,18 @@
 import { join } from 'node:path'
 import t from 'tap'
-import { ApiKey } from '../../src/protocol/api-keys.js'
-import { ZERO_UUID } from '../../src/protocol/codec/index.js'
-import { ErrorCode } from '../../src/protocol/errors.js'
+import { ApiKey } from '../../src/protocol/api-keys.ts'
+import { ZERO_UUID } from '../../src/protocol/codec/index.ts'
+import { ErrorCode } from '../../src/protocol/errors.ts'
 import {
   installApacheKafka,
   missingForApacheKafka,
   startApacheKafka,
-} from '../support/apache-kafka/apache-kafka.js'
-import { NodeProcesses } from '../support/node-processes.js'
-import { freePort } from '../support/ports.js'
-import { temporaryDirectory } from '../support/teardown.js'
-import { until } from '../support/until.js'
-import { WireClient } from '../support/wire-client.js'
+} from '../support/apache-kafka/apache-kafka.ts'
+import { NodeProcesses } from '../support/node-processes.ts'
+import { freePort } from '../support/ports.ts'
+import { temporaryDirectory } from '../support/teardown.ts'
+import { until } from '../support/until.ts'
+import { WireClient } from '../support/wire-client.ts'
 
 const missing = missingForApacheKafka()
 const BROKER = 11

@@ -1,27 +1,27 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t from 'tap'
-import { NodeDisk } from '../../src/env/disk/node-disk.js'
-import { silentLogger } from '../../src/env/logger.js'
-import { systemNetwork } from '../../src/env/net/node-network.js'
-import { systemRandom } from '../../src/env/random.js'
-import { inlineExecutor } from '../../src/env/threads/executor.js'
-import { systemClocks } from '../../src/env/time/clock.js'
-import { BrokerConfig } from '../../src/metadata/config/broker-config.js'
-import { openMetadataQuorum } from '../../src/node/metadata-quorum.js'
-import type { RaftDriver } from '../../src/raft/driver.js'
-import { openLogManager } from '../../src/storage/directories/disk-log-manager.js'
-import { DEFAULT_LOG_CONFIG } from '../../src/storage/log/log-config.js'
+import { NodeDisk } from '../../src/env/disk/node-disk.ts'
+import { silentLogger } from '../../src/env/logger.ts'
+import { systemNetwork } from '../../src/env/net/node-network.ts'
+import { systemRandom } from '../../src/env/random.ts'
+import { inlineExecutor } from '../../src/env/threads/executor.ts'
+import { systemClocks } from '../../src/env/time/clock.ts'
+import { BrokerConfig } from '../../src/metadata/config/broker-config.ts'
+import { openMetadataQuorum } from '../../src/node/metadata-quorum.ts'
+import type { RaftDriver } from '../../src/raft/driver.ts'
+import { openLogManager } from '../../src/storage/directories/disk-log-manager.ts'
+import { DEFAULT_LOG_CONFIG } from '../../src/storage/log/log-config.ts'
 import {
   configureApacheKafka,
   installApacheKafka,
   missingForApacheKafka,
   runTool,
   startApacheKafka,
-} from '../support/apache-kafka/apache-kafka.js'
-import { freePort } from '../support/ports.js'
-import { type Teardown, temporaryDirectory } from '../support/teardown.js'
-import { until } from '../support/until.js'
+} from '../support/apache-kafka/apache-kafka.ts'
+import { freePort } from '../support/ports.ts'
+import { type Teardown, temporaryDirectory } from '../support/teardown.ts'
+import { until } from '../support/until.ts'
 
 const missing = missingForApacheKafka()
 /** The cluster id with which Apache Kafka's directories are formatted. */

@@ -1,21 +1,21 @@
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t from 'tap'
-import { ApiKey } from '../../src/protocol/api-keys.js'
-import { ErrorCode } from '../../src/protocol/errors.js'
+import { ApiKey } from '../../src/protocol/api-keys.ts'
+import { ErrorCode } from '../../src/protocol/errors.ts'
 import {
   type ApacheKafka,
   installApacheKafka,
   missingForApacheKafka,
   startApacheKafka,
-} from '../support/apache-kafka/apache-kafka.js'
-import { dumpDataDirectory } from '../support/apache-kafka/dump-log.js'
-import { freePort } from '../support/ports.js'
-import { sameLog } from '../support/same-log.js'
-import { Samsa } from '../support/samsa-command.js'
-import { type Teardown, temporaryDirectory } from '../support/teardown.js'
-import { until } from '../support/until.js'
-import { WireClient } from '../support/wire-client.js'
+} from '../support/apache-kafka/apache-kafka.ts'
+import { dumpDataDirectory } from '../support/apache-kafka/dump-log.ts'
+import { freePort } from '../support/ports.ts'
+import { sameLog } from '../support/same-log.ts'
+import { Samsa } from '../support/samsa-command.ts'
+import { type Teardown, temporaryDirectory } from '../support/teardown.ts'
+import { until } from '../support/until.ts'
+import { WireClient } from '../support/wire-client.ts'
 
 const missing = missingForApacheKafka()
 const SAMSA = 1
@@ -35,11 +35,12 @@ const METADATA = [{ topicName: '__cluster_metadata', partitions: [{ partitionInd
 class MixedQuorum {
   readonly #ports = new Map<number, number>()
   readonly #running = new Map<number, { kill(): Promise<unknown>; stop(): Promise<unknown> }>()
+  private readonly t: Teardown
+  private readonly directory: string
 
-  constructor(
-    private readonly t: Teardown,
-    private readonly directory: string,
-  ) {
+  constructor(t: Teardown, directory: string) {
+    this.t = t
+    this.directory = directory
     t.teardown(() => Promise.all([...this.#running.values()].map((node) => node.kill())))
   }
 

@@ -1,8 +1,8 @@
 import t from 'tap'
-import { startBroker } from '../../src/index.js'
-import { missingForApacheKafka } from '../support/apache-kafka/apache-kafka.js'
-import { withApacheKafka } from './support/brokers.js'
-import { ThrottlingProbe, WINDOWS } from './support/throttling-probe.js'
+import { startBroker } from '../../src/index.ts'
+import { missingForApacheKafka } from '../support/apache-kafka/apache-kafka.ts'
+import { withApacheKafka } from './support/brokers.ts'
+import { ThrottlingProbe, WINDOWS } from './support/throttling-probe.ts'
 
 /** Kafka's throttle times vary on a busy machine, because it measures from a request's arrival. */
 const TOLERANCE_MS = 500

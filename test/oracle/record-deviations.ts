@@ -2,10 +2,10 @@
 //   npx tsx test/oracle/record-deviations.ts [SCRIPT ...]
 // Check every changed response against docs/deviations.md before you commit it.
 
-import { scriptsNamed } from './scripts/index.js'
-import { samsa } from './support/brokers.js'
-import { deviationsIn } from './support/deviations.js'
-import { writeDeviations } from './support/recordings.js'
+import { scriptsNamed } from './scripts/index.ts'
+import { samsa } from './support/brokers.ts'
+import { deviationsIn } from './support/deviations.ts'
+import { writeDeviations } from './support/recordings.ts'
 
 for (const script of scriptsNamed(process.argv.slice(2))) {
   const exchanges = deviationsIn(await samsa(script))

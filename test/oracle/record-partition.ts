@@ -2,22 +2,22 @@
 //   npx tsx test/oracle/record-partition.ts
 import { cp, rm } from 'node:fs/promises'
 import { join } from 'node:path'
-import { ApiKey } from '../../src/protocol/api-keys.js'
+import { ApiKey } from '../../src/protocol/api-keys.ts'
 import {
   batchOf,
   createTopic,
   prepareTransactions,
   produceTo,
-} from '../support/requests/fixtures.js'
-import type { Session } from '../support/requests/session.js'
+} from '../support/requests/fixtures.ts'
+import type { Session } from '../support/requests/session.ts'
 import {
   addPartitions,
   endTransaction,
   initProducer,
   produceBody,
   transactionalBatch,
-} from '../support/requests/transaction-requests.js'
-import { apacheKafka } from './support/brokers.js'
+} from '../support/requests/transaction-requests.ts'
+import { apacheKafka } from './support/brokers.ts'
 
 const TARGET = 'test/golden/orders-0'
 

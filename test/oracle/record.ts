@@ -1,9 +1,9 @@
 // Runs each script against a new Apache Kafka, and stores the responses in recordings/:
 //   npx tsx test/oracle/record.ts [SCRIPT ...]
-import { advertisedBy, writeAdvertised } from '../support/requests/advertised.js'
-import { scriptsNamed } from './scripts/index.js'
-import { apacheKafka, withApacheKafka } from './support/brokers.js'
-import { writeRecording } from './support/recordings.js'
+import { advertisedBy, writeAdvertised } from '../support/requests/advertised.ts'
+import { scriptsNamed } from './scripts/index.ts'
+import { apacheKafka, withApacheKafka } from './support/brokers.ts'
+import { writeRecording } from './support/recordings.ts'
 
 const names = process.argv.slice(2)
 if (names.length === 0) await writeAdvertised(await withApacheKafka({}, advertisedBy))

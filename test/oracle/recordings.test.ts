@@ -1,13 +1,13 @@
 import t from 'tap'
-import { ApiKey, apiName } from '../../src/protocol/api-keys.js'
-import { apis } from '../../src/protocol/apis.js'
-import { bootstrapFor } from '../support/bootstrap.js'
-import { advertisedBy, readAdvertised } from '../support/requests/advertised.js'
-import { authorization } from './scripts/authorization.js'
-import { scripts } from './scripts/index.js'
-import { isSlow, testAgainstRecording } from './support/recording-tests.js'
-import { readRecording } from './support/recordings.js'
-import { versionsOf } from './support/script.js'
+import { ApiKey, apiName } from '../../src/protocol/api-keys.ts'
+import { apis } from '../../src/protocol/apis.ts'
+import { bootstrapFor } from '../support/bootstrap.ts'
+import { advertisedBy, readAdvertised } from '../support/requests/advertised.ts'
+import { authorization } from './scripts/authorization.ts'
+import { scripts } from './scripts/index.ts'
+import { isSlow, testAgainstRecording } from './support/recording-tests.ts'
+import { readRecording } from './support/recordings.ts'
+import { versionsOf } from './support/script.ts'
 
 for (const script of scripts.filter((script) => !isSlow(script))) testAgainstRecording(t, script)
 

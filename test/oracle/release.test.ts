@@ -3,8 +3,8 @@ import {
   missingForApacheKafka,
   RELEASES,
   useApacheKafka,
-} from '../support/apache-kafka/apache-kafka.js'
-import { releaseDifferences } from '../support/apache-kafka/release-differences.js'
+} from '../support/apache-kafka/apache-kafka.ts'
+import { releaseDifferences } from '../support/apache-kafka/release-differences.ts'
 
 const missing = missingForApacheKafka()
 const skip = missing && `needs ${missing}`

@@ -1,46 +1,46 @@
 import { join } from 'node:path'
 import t from 'tap'
-import { BrokerLifecycle } from '../../src/broker/cluster/broker-lifecycle.js'
-import { LATEST_VERSION } from '../../src/client/node-client.js'
-import { SocketTransport } from '../../src/client/socket-transport.js'
-import type { ControllerChannel } from '../../src/controller/channel.js'
-import { MemoryDisk } from '../../src/env/disk/memory-disk.js'
-import { silentLogger } from '../../src/env/logger.js'
-import { systemNetwork } from '../../src/env/net/node-network.js'
-import { randomUuid, systemRandom } from '../../src/env/random.js'
-import { systemClock } from '../../src/env/time/clock.js'
-import { ConfigResourceType } from '../../src/metadata/config/resource.js'
-import { supportedFeatures } from '../../src/metadata/features.js'
-import type { MetadataRecord } from '../../src/metadata/record.js'
-import type { Handler } from '../../src/network/handler.js'
-import { ApiKey } from '../../src/protocol/api-keys.js'
-import { apis } from '../../src/protocol/apis.js'
-import { ErrorCode } from '../../src/protocol/errors.js'
+import { BrokerLifecycle } from '../../src/broker/cluster/broker-lifecycle.ts'
+import { LATEST_VERSION } from '../../src/client/node-client.ts'
+import { SocketTransport } from '../../src/client/socket-transport.ts'
+import type { ControllerChannel } from '../../src/controller/channel.ts'
+import { MemoryDisk } from '../../src/env/disk/memory-disk.ts'
+import { silentLogger } from '../../src/env/logger.ts'
+import { systemNetwork } from '../../src/env/net/node-network.ts'
+import { randomUuid, systemRandom } from '../../src/env/random.ts'
+import { systemClock } from '../../src/env/time/clock.ts'
+import { ConfigResourceType } from '../../src/metadata/config/resource.ts'
+import { supportedFeatures } from '../../src/metadata/features.ts'
+import type { MetadataRecord } from '../../src/metadata/record.ts'
+import type { Handler } from '../../src/network/handler.ts'
+import { ApiKey } from '../../src/protocol/api-keys.ts'
+import { apis } from '../../src/protocol/apis.ts'
+import { ErrorCode } from '../../src/protocol/errors.ts'
 import {
   CreateTopicsRequest,
   CreateTopicsResponse,
-} from '../../src/protocol/schema/create-topics.js'
-import { FetchRequest, FetchResponse } from '../../src/protocol/schema/fetch.js'
-import { MetadataRequest, MetadataResponse } from '../../src/protocol/schema/metadata.js'
-import { ProduceRequest, ProduceResponse } from '../../src/protocol/schema/produce.js'
+} from '../../src/protocol/schema/create-topics.ts'
+import { FetchRequest, FetchResponse } from '../../src/protocol/schema/fetch.ts'
+import { MetadataRequest, MetadataResponse } from '../../src/protocol/schema/metadata.ts'
+import { ProduceRequest, ProduceResponse } from '../../src/protocol/schema/produce.ts'
 import {
   installApacheKafka,
   missingForApacheKafka,
   startApacheKafka,
-} from '../support/apache-kafka/apache-kafka.js'
-import { valuesIn } from '../support/broker/fetch-fixture.js'
-import { FEATURES } from '../support/broker/replication/isr-controller.js'
-import { TestBroker } from '../support/broker/replication/test-broker.js'
-import { dispatchers, serverWith } from '../support/network/server-fixture.js'
-import { freePort } from '../support/ports.js'
+} from '../support/apache-kafka/apache-kafka.ts'
+import { valuesIn } from '../support/broker/fetch-fixture.ts'
+import { FEATURES } from '../support/broker/replication/isr-controller.ts'
+import { TestBroker } from '../support/broker/replication/test-broker.ts'
+import { dispatchers, serverWith } from '../support/network/server-fixture.ts'
+import { freePort } from '../support/ports.ts'
 import {
   batchOf,
   MEGABYTE,
   managerOptions,
   startManager,
-} from '../support/storage/storage-fixture.js'
-import { temporaryDirectory } from '../support/teardown.js'
-import { until } from '../support/until.js'
+} from '../support/storage/storage-fixture.ts'
+import { temporaryDirectory } from '../support/teardown.ts'
+import { until } from '../support/until.ts'
 
 const missing = missingForApacheKafka()
 const CLUSTER_ID = 'c2Ftc2EtdGVzdC1jbHVzdA'

@@ -1,9 +1,9 @@
 import t from 'tap'
-import { missingForApacheKafka } from '../support/apache-kafka/apache-kafka.js'
-import { kafkaAt } from '../support/client/kafka-fixture.js'
-import { registerConcurrently } from '../support/schema-registry/many-writers.js'
-import { fields, registryOn } from '../support/schema-registry/started-registry.js'
-import { withApacheKafka } from './support/brokers.js'
+import { missingForApacheKafka } from '../support/apache-kafka/apache-kafka.ts'
+import { kafkaAt } from '../support/client/kafka-fixture.ts'
+import { registerConcurrently } from '../support/schema-registry/many-writers.ts'
+import { fields, registryOn } from '../support/schema-registry/started-registry.ts'
+import { withApacheKafka } from './support/brokers.ts'
 
 const missing = missingForApacheKafka()
 

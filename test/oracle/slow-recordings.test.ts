@@ -1,5 +1,5 @@
 import t from 'tap'
-import { scripts } from './scripts/index.js'
-import { isSlow, testAgainstRecording } from './support/recording-tests.js'
+import { scripts } from './scripts/index.ts'
+import { isSlow, testAgainstRecording } from './support/recording-tests.ts'
 
 for (const script of scripts.filter(isSlow)) testAgainstRecording(t, script)

@@ -3,9 +3,9 @@ import {
   missingForApacheKafka,
   RELEASES,
   useApacheKafka,
-} from '../support/apache-kafka/apache-kafka.js'
-import { Directory } from './swap/brokers.js'
-import { Shares } from './swap/shares.js'
+} from '../support/apache-kafka/apache-kafka.ts'
+import { Directory } from './swap/brokers.ts'
+import { Shares } from './swap/shares.ts'
 
 const missing = missingForApacheKafka()
 

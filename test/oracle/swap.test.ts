@@ -8,17 +8,17 @@ import {
   missingForApacheKafka,
   RELEASES,
   useApacheKafka,
-} from '../support/apache-kafka/apache-kafka.js'
-import { dumpDataDirectory } from '../support/apache-kafka/dump-log.js'
-import { identityOf, readPartition } from '../support/requests/partition-log.js'
-import { ciOrSoak } from '../support/soak.js'
-import { Acls } from './swap/acls.js'
-import { type Broker, Directory, MarkersSkippedError } from './swap/brokers.js'
-import { Compaction } from './swap/compaction.js'
-import { type Content, contentOf } from './swap/content.js'
-import { dumpCoordinatorRecords, useCoordinators } from './swap/coordinator-records.js'
-import { consumerMembers, streamsMembers } from './swap/group-members.js'
-import { Ledger } from './swap/ledger.js'
+} from '../support/apache-kafka/apache-kafka.ts'
+import { dumpDataDirectory } from '../support/apache-kafka/dump-log.ts'
+import { identityOf, readPartition } from '../support/requests/partition-log.ts'
+import { ciOrSoak } from '../support/soak.ts'
+import { Acls } from './swap/acls.ts'
+import { type Broker, Directory, MarkersSkippedError } from './swap/brokers.ts'
+import { Compaction } from './swap/compaction.ts'
+import { type Content, contentOf } from './swap/content.ts'
+import { dumpCoordinatorRecords, useCoordinators } from './swap/coordinator-records.ts'
+import { consumerMembers, streamsMembers } from './swap/group-members.ts'
+import { Ledger } from './swap/ledger.ts'
 import {
   CODECS,
   COMPACTED,
@@ -27,12 +27,12 @@ import {
   SEGMENTED,
   TOPICS,
   TRANSACTIONS,
-} from './swap/names.js'
-import { PreparedTransactions } from './swap/prepared.js'
-import { Quotas } from './swap/quotas.js'
-import { ScramUsers } from './swap/scram-users.js'
-import { Transactions } from './swap/transactions.js'
-import { Workload } from './swap/workload.js'
+} from './swap/names.ts'
+import { PreparedTransactions } from './swap/prepared.ts'
+import { Quotas } from './swap/quotas.ts'
+import { ScramUsers } from './swap/scram-users.ts'
+import { Transactions } from './swap/transactions.ts'
+import { Workload } from './swap/workload.ts'
 
 const missing = missingForApacheKafka()
 
@@ -69,11 +69,13 @@ class SwapTest {
   readonly #users = new ScramUsers()
   readonly #acls = new Acls()
   #content: Content | undefined
+  private readonly t: Test
+  private readonly directory: Directory
 
-  constructor(
-    private readonly t: Test,
-    private readonly directory: Directory,
-  ) {}
+  constructor(t: Test, directory: Directory) {
+    this.t = t
+    this.directory = directory
+  }
 
   async runBroker({ kind, exit }: BrokerRun): Promise<void> {
     const { t, directory } = this

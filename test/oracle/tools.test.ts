@@ -1,22 +1,22 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t, { type Test } from 'tap'
-import { parseAddress } from '../../src/env/net/address-text.js'
-import { systemNetwork } from '../../src/env/net/node-network.js'
-import { systemRandom } from '../../src/env/random.js'
-import { systemClock } from '../../src/env/time/clock.js'
-import { startBroker, startCluster } from '../../src/index.js'
+import { parseAddress } from '../../src/env/net/address-text.ts'
+import { systemNetwork } from '../../src/env/net/node-network.ts'
+import { systemRandom } from '../../src/env/random.ts'
+import { systemClock } from '../../src/env/time/clock.ts'
+import { startBroker, startCluster } from '../../src/index.ts'
 import {
   ConsumerGroupHeartbeatRequest,
   ConsumerGroupHeartbeatResponse,
-} from '../../src/protocol/schema/consumer-group-heartbeat.js'
-import { ClusterClient } from '../../src/tools/cluster-client/cluster-client.js'
-import { installApacheKafka, type Tool } from '../support/apache-kafka/apache-kafka.js'
-import { runToolInSharedJvm } from '../support/apache-kafka/shared-jvm.js'
-import { runOwnTool, type ToolRun } from '../support/own-tool.js'
-import { temporaryDirectory } from '../support/teardown.js'
-import { until } from '../support/until.js'
-import { BINARY_VALUES, CASES, FILES, REASSIGNMENT_ERRORS, REASSIGNMENTS } from './tools/cases.js'
+} from '../../src/protocol/schema/consumer-group-heartbeat.ts'
+import { ClusterClient } from '../../src/tools/cluster-client/cluster-client.ts'
+import { installApacheKafka, type Tool } from '../support/apache-kafka/apache-kafka.ts'
+import { runToolInSharedJvm } from '../support/apache-kafka/shared-jvm.ts'
+import { runOwnTool, type ToolRun } from '../support/own-tool.ts'
+import { temporaryDirectory } from '../support/teardown.ts'
+import { until } from '../support/until.ts'
+import { BINARY_VALUES, CASES, FILES, REASSIGNMENT_ERRORS, REASSIGNMENTS } from './tools/cases.ts'
 
 // Runs the same command lines with Apache Kafka's tools and with samsa's, each against a broker of its
 // own, and compares stdout and the exit codes.

@@ -1,11 +1,11 @@
 import { readdirSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import t from 'tap'
-import { startBroker } from '../../src/index.js'
-import { run } from '../support/run.js'
-import { MAIN } from '../support/samsa-command.js'
-import { temporaryDirectory } from '../support/teardown.js'
-import { installedCommand } from './examples/package.js'
+import { startBroker } from '../../src/index.ts'
+import { run } from '../support/run.ts'
+import { MAIN } from '../support/samsa-command.ts'
+import { temporaryDirectory } from '../support/teardown.ts'
+import { installedCommand } from './examples/package.ts'
 
 const WITHIN_MS = 500_000
 

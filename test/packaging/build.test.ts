@@ -13,10 +13,10 @@ import {
 import { join, resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import t, { type Test } from 'tap'
-import { fakeVersions } from '../support/fake-versions.js'
-import { skipOnWindows } from '../support/platform.js'
-import { temporaryDirectory } from '../support/teardown.js'
-import { mustRun, runWithoutTap } from './examples/package.js'
+import { fakeVersions } from '../support/fake-versions.ts'
+import { skipOnWindows } from '../support/platform.ts'
+import { temporaryDirectory } from '../support/teardown.ts'
+import { mustRun, runWithoutTap } from './examples/package.ts'
 
 const SCRIPT = pathToFileURL('scripts/build/if-changed.mjs').href
 const { buildIfChanged, productInputs } = await import(SCRIPT)

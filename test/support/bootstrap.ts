@@ -1,6 +1,6 @@
-import { startWithKafkaDefaults } from './kafka-defaults.js'
-import { watchProblems } from './problems.js'
-import type { Teardown } from './teardown.js'
+import { startWithKafkaDefaults } from './kafka-defaults.ts'
+import { watchProblems } from './problems.ts'
+import type { Teardown } from './teardown.ts'
 
 /** Removes delays that tests do not need. */
 const QUICK = { 'group.initial.rebalance.delay.ms': '0' }

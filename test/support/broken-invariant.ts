@@ -1,10 +1,10 @@
 /** A violation of a protocol invariant. */
 export class BrokenInvariant extends Error {
-  constructor(
-    readonly invariant: string,
-    message: string,
-  ) {
+  readonly invariant: string
+
+  constructor(invariant: string, message: string) {
     super(`${invariant}: ${message}`)
+    this.invariant = invariant
     this.name = 'BrokenInvariant'
   }
 }

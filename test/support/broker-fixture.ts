@@ -1,10 +1,10 @@
-import { type BrokerOptions, type RunningBroker, startBroker } from '../../src/index.js'
-import { ApiKey, type ApiName } from '../../src/protocol/api-keys.js'
-import { buildBatch } from '../../src/protocol/records/index.js'
-import { RawClient, requestFrame } from './network/server-fixture.js'
-import type { Teardown } from './teardown.js'
-import { until } from './until.js'
-import { WireClient } from './wire-client.js'
+import { type BrokerOptions, type RunningBroker, startBroker } from '../../src/index.ts'
+import { ApiKey, type ApiName } from '../../src/protocol/api-keys.ts'
+import { buildBatch } from '../../src/protocol/records/index.ts'
+import { RawClient, requestFrame } from './network/server-fixture.ts'
+import type { Teardown } from './teardown.ts'
+import { until } from './until.ts'
+import { WireClient } from './wire-client.ts'
 
 // biome-ignore lint/suspicious/noExplicitAny: tests pick fields of any message
 export type Body = Record<string, any>
@@ -23,8 +23,11 @@ export class Fixture {
     })
     return fixture
   }
+  readonly broker: RunningBroker
 
-  private constructor(readonly broker: RunningBroker) {}
+  private constructor(broker: RunningBroker) {
+    this.broker = broker
+  }
 
   /** Opens a new connection. */
   client(clientId = 'test'): FixtureClient {
@@ -75,10 +78,13 @@ export class Fixture {
 }
 
 export class FixtureClient {
-  constructor(
-    private readonly client: WireClient,
-    readonly clientId: string,
-  ) {}
+  private readonly client: WireClient
+  readonly clientId: string
+
+  constructor(client: WireClient, clientId: string) {
+    this.client = client
+    this.clientId = clientId
+  }
 
   /** Sends a request and returns the response body. Throws if there is no response. */
   async request(api: ApiName, version: number, body: object): Promise<Body> {

@@ -1,5 +1,5 @@
-import type { DiskEntry, DiskFile, DiskStat } from '../../src/env/disk/disk.js'
-import { MemoryDisk } from '../../src/env/disk/memory-disk.js'
+import type { DiskEntry, DiskFile, DiskStat } from '../../src/env/disk/disk.ts'
+import { MemoryDisk } from '../../src/env/disk/memory-disk.ts'
 
 /** An in-memory disk that preserves but ignores the case of names, like APFS and NTFS. */
 export class CaseInsensitiveDisk extends MemoryDisk {

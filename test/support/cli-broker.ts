@@ -1,9 +1,9 @@
-import { type Logger, silentLogger } from '../../src/env/logger.js'
-import { parseCommandLine } from '../../src/tools/cli/program.js'
-import { parseStartupTopics } from '../../src/tools/cli/start/image/startup-topics.js'
-import type { StartArguments } from '../../src/tools/cli/start/options/arguments.js'
-import { startBrokerNode } from '../../src/tools/cli/start/start-nodes.js'
-import type { CliNodeOptions } from '../../src/tools/embedded/nodes/broker-parts.js'
+import { type Logger, silentLogger } from '../../src/env/logger.ts'
+import { parseCommandLine } from '../../src/tools/cli/program.ts'
+import { parseStartupTopics } from '../../src/tools/cli/start/image/startup-topics.ts'
+import type { StartArguments } from '../../src/tools/cli/start/options/arguments.ts'
+import { startBrokerNode } from '../../src/tools/cli/start/start-nodes.ts'
+import type { CliNodeOptions } from '../../src/tools/embedded/nodes/broker-parts.ts'
 
 export interface CliBrokerOptions extends CliNodeOptions {
   readonly KAFKA_CREATE_TOPICS?: string

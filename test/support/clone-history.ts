@@ -1,6 +1,6 @@
 import * as fc from 'fast-check'
 import { CompressionTypes, type Producer, type Transaction } from 'kafkajs'
-import { clientOf, producerOf } from './clients/kafkajs.js'
+import { clientOf, producerOf } from './clients/kafkajs.ts'
 
 export const HISTORY_PARTITIONS = 2
 const TRANSACTIONAL_PRODUCERS = 3

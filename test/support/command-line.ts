@@ -1,6 +1,6 @@
 import type { Test } from 'tap'
-import { runCommand } from '../../src/tools/cli/run.js'
-import { temporaryDirectory } from './teardown.js'
+import { runCommand } from '../../src/tools/cli/run.ts'
+import { temporaryDirectory } from './teardown.ts'
 
 /** Runs samsa commands in this process, with `--json` and a temporary state directory. */
 export function commandLine(t: Test) {

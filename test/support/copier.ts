@@ -1,8 +1,8 @@
 import kafkajs from 'kafkajs'
 import type { Test } from 'tap'
-import { safeDisconnect } from './clients/kafkajs.js'
-import type { Teardown } from './teardown.js'
-import { until } from './until.js'
+import { safeDisconnect } from './clients/kafkajs.ts'
+import type { Teardown } from './teardown.ts'
+import { until } from './until.ts'
 
 export const TOPIC = 'steps'
 export const PARTITIONS = [0, 1, 2]
@@ -45,8 +45,11 @@ export async function read(kafka: kafkajs.Kafka, groupId: string, t: Teardown): 
 /** Writes step numbers, each in a transaction that also commits the step's offset. */
 export class Copier {
   #producer: kafkajs.Producer | undefined
+  private readonly kafka: kafkajs.Kafka
 
-  constructor(private readonly kafka: kafkajs.Kafka) {}
+  constructor(kafka: kafkajs.Kafka) {
+    this.kafka = kafka
+  }
 
   /** Starts a new producer, which ends any open transaction, and returns the next step. */
   async start(): Promise<number> {

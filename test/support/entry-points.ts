@@ -1,12 +1,12 @@
 // Loads a data file through each entry point, and follows the advice of a refusal as a user would.
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { silentLogger } from '../../src/env/logger.js'
-import { startBroker, type TopicSeed } from '../../src/index.js'
-import { runCommand } from '../../src/tools/cli/run.js'
-import type { CheckedFile, FileResult } from '../../src/tools/console/topics/import-route.js'
-import { flagOf, type RowOptions } from '../../src/tools/record-io/read/row-options.js'
-import { type Teardown, temporaryDirectory } from './teardown.js'
+import { silentLogger } from '../../src/env/logger.ts'
+import { startBroker, type TopicSeed } from '../../src/index.ts'
+import { runCommand } from '../../src/tools/cli/run.ts'
+import type { CheckedFile, FileResult } from '../../src/tools/console/topics/import-route.ts'
+import { flagOf, type RowOptions } from '../../src/tools/record-io/read/row-options.ts'
+import { type Teardown, temporaryDirectory } from './teardown.ts'
 
 /** The topic that receives all records. */
 export const TOPIC = 't'

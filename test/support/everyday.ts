@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { Test } from 'tap'
-import { runCommand } from '../../src/tools/cli/run.js'
-import { until } from './until.js'
+import { runCommand } from '../../src/tools/cli/run.ts'
+import { until } from './until.ts'
 
 /** Tests the common client commands, which must behave the same on samsa and Apache Kafka. */
 export async function testCommonCommands(t: Test, bootstrap: string): Promise<void> {

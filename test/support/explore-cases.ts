@@ -1,7 +1,7 @@
 // Model-written services that each have one bug, and a twin without it. `report` is a public
 // discussion of the same kind of bug, on GitHub.
 import { resolve } from 'node:path'
-import type { ExploreOptions } from '../../src/index.js'
+import type { ExploreOptions } from '../../src/index.ts'
 
 export const SERVICES = resolve('test/e2e/explore/services')
 

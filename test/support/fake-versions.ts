@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { type Teardown, temporaryDirectory } from './teardown.js'
+import { type Teardown, temporaryDirectory } from './teardown.ts'
 
 /** Returns the path of a module for `node --require`, which replaces entries of `process.versions`. */
 export function fakeVersions(t: Teardown, versions: Readonly<Record<string, string>>): string {

@@ -1,6 +1,6 @@
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { type Teardown, temporaryDirectory } from './teardown.js'
+import { type Teardown, temporaryDirectory } from './teardown.ts'
 
 /** File contents by relative path. */
 export type Files = Readonly<Record<string, string | Buffer>>

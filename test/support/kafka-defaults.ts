@@ -1,10 +1,10 @@
-import { NodeDisk } from '../../src/env/disk/node-disk.js'
-import type { BrokerOptions, RunningBroker } from '../../src/index.js'
-import { loadConsole } from '../../src/tools/console/load-console.js'
-import { EmbeddedBroker } from '../../src/tools/embedded/embedded-broker.js'
-import { memoryNodeOptions } from '../../src/tools/embedded/nodes/broker-parts.js'
-import { BrokerSecurity } from '../../src/tools/embedded/nodes/security/broker-security.js'
-import { NO_EXPIRATION } from '../../src/tools/embedded/options/expiration.js'
+import { NodeDisk } from '../../src/env/disk/node-disk.ts'
+import type { BrokerOptions, RunningBroker } from '../../src/index.ts'
+import { loadConsole } from '../../src/tools/console/load-console.ts'
+import { EmbeddedBroker } from '../../src/tools/embedded/embedded-broker.ts'
+import { memoryNodeOptions } from '../../src/tools/embedded/nodes/broker-parts.ts'
+import { BrokerSecurity } from '../../src/tools/embedded/nodes/security/broker-security.ts'
+import { NO_EXPIRATION } from '../../src/tools/embedded/options/expiration.ts'
 
 /**
  * Starts a broker with all of Apache Kafka's defaults, as a properties file does. Setting Kafka's retention in

@@ -1,10 +1,10 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { ApiKey } from '../../src/protocol/api-keys.js'
-import { freePort } from './ports.js'
-import { request, Samsa } from './samsa-command.js'
-import type { Teardown } from './teardown.js'
-import { until } from './until.js'
+import { ApiKey } from '../../src/protocol/api-keys.ts'
+import { freePort } from './ports.ts'
+import { request, Samsa } from './samsa-command.ts'
+import type { Teardown } from './teardown.ts'
+import { until } from './until.ts'
 
 export const NODES = [1, 2, 3]
 /** The cluster id that the tests also use for Apache Kafka. */
@@ -27,18 +27,31 @@ export interface NodeProcessesOptions {
 /** A cluster of three voters, each in its own process. */
 export class NodeProcesses {
   readonly running = new Map<number, Samsa>()
+  private readonly t: Teardown
+  private readonly directory: string
+  /** `controller.quorum.voters` */
+  readonly voters: string
+  /** The broker port of each node. */
+  readonly ports: ReadonlyMap<number, number>
+  private readonly options: readonly string[]
+  /** The configuration of each node. */
+  readonly properties
 
   private constructor(
-    private readonly t: Teardown,
-    private readonly directory: string,
-    /** `controller.quorum.voters` */
-    readonly voters: string,
-    /** The broker port of each node. */
-    readonly ports: ReadonlyMap<number, number>,
-    private readonly options: readonly string[],
-    /** The configuration of each node. */
-    readonly properties = new Map<number, Readonly<Record<string, string | number>>>(),
-  ) {}
+    t: Teardown,
+    directory: string,
+    voters: string,
+    ports: ReadonlyMap<number, number>,
+    options: readonly string[],
+    properties = new Map<number, Readonly<Record<string, string | number>>>(),
+  ) {
+    this.t = t
+    this.directory = directory
+    this.voters = voters
+    this.ports = ports
+    this.options = options
+    this.properties = properties
+  }
 
   /** Writes the nodes' configurations. */
   static async in(

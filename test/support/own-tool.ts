@@ -1,6 +1,6 @@
 import { Readable } from 'node:stream'
-import { runTool } from '../../src/tools/cli/kafka-tools/run.js'
-import type { ToolProcess } from '../../src/tools/cli/kafka-tools/tool.js'
+import { runTool } from '../../src/tools/cli/kafka-tools/run.ts'
+import type { ToolProcess } from '../../src/tools/cli/kafka-tools/tool.ts'
 
 export interface ToolRun {
   readonly code: number

@@ -1,11 +1,11 @@
 import { setTimeout as sleep } from 'node:timers/promises'
-import { systemClock } from '../../src/env/time/clock.js'
-import type { RunningBroker } from '../../src/index.js'
-import type { EvidenceSource } from '../../src/tools/diagnostics/diagnosis/evidence/evidence.js'
-import { gatherEvidence } from '../../src/tools/diagnostics/diagnosis/evidence/evidence.js'
-import type { Diagnosis } from '../../src/tools/diagnostics/diagnosis/report/diagnose.js'
-import { diagnose } from '../../src/tools/diagnostics/diagnosis/report/diagnose.js'
-import type { TestParts } from '../../src/tools/embedded/embedded-kafka.js'
+import { systemClock } from '../../src/env/time/clock.ts'
+import type { RunningBroker } from '../../src/index.ts'
+import type { EvidenceSource } from '../../src/tools/diagnostics/diagnosis/evidence/evidence.ts'
+import { gatherEvidence } from '../../src/tools/diagnostics/diagnosis/evidence/evidence.ts'
+import type { Diagnosis } from '../../src/tools/diagnostics/diagnosis/report/diagnose.ts'
+import { diagnose } from '../../src/tools/diagnostics/diagnosis/report/diagnose.ts'
+import type { TestParts } from '../../src/tools/embedded/embedded-kafka.ts'
 
 const POLL_MS = 1000
 

@@ -1,5 +1,5 @@
-import type { Clock, Timer } from '../../src/env/time/clock.js'
-import type { VirtualClock } from '../../src/env/time/virtual-clock.js'
+import type { Clock, Timer } from '../../src/env/time/clock.ts'
+import type { VirtualClock } from '../../src/env/time/virtual-clock.ts'
 
 /** The deviation of one machine's clock from true time. */
 export interface Skew {
@@ -13,11 +13,13 @@ export class ProcessClock implements Clock {
   readonly #timers = new Set<Timer>()
   #killed = false
   #wallStepsMs = 0
+  private readonly clock: VirtualClock
+  private readonly skew: Skew
 
-  constructor(
-    private readonly clock: VirtualClock,
-    private readonly skew: Skew = { offsetMs: 0, rate: 1 },
-  ) {}
+  constructor(clock: VirtualClock, skew: Skew = { offsetMs: 0, rate: 1 }) {
+    this.clock = clock
+    this.skew = skew
+  }
 
   now(): number {
     return this.monotonicMs() + this.#wallStepsMs

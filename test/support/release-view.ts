@@ -1,9 +1,9 @@
-import { ApiKey, type ApiName, apiName } from '../../src/protocol/api-keys.js'
-import { errorsIn } from '../../src/tools/cluster-client/response-errors.js'
-import { fetchBody } from './requests/fetch-requests.js'
-import type { Body } from './requests/session.js'
-import { until } from './until.js'
-import { WireClient } from './wire-client.js'
+import { ApiKey, type ApiName, apiName } from '../../src/protocol/api-keys.ts'
+import { errorsIn } from '../../src/tools/cluster-client/response-errors.ts'
+import { fetchBody } from './requests/fetch-requests.ts'
+import type { Body } from './requests/session.ts'
+import { until } from './until.ts'
+import { WireClient } from './wire-client.ts'
 
 const TOPIC = 2
 const BROKER = 4

@@ -1,8 +1,8 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import type { EntryBatch } from '../../src/raft/core/messages.js'
-import { entryBatches } from '../../src/raft/records.js'
-import { until } from './until.js'
+import type { EntryBatch } from '../../src/raft/core/messages.ts'
+import { entryBatches } from '../../src/raft/records.ts'
+import { until } from './until.ts'
 
 /**
  * Reads a log from a data directory. A metadata log may start after a fetched snapshot, and samsa creates the

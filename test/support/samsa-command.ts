@@ -1,11 +1,11 @@
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { fileURLToPath } from 'node:url'
-import './needs-build.js'
-import { isWindows } from './platform.js'
-import type { Teardown } from './teardown.js'
-import { until } from './until.js'
-import { WireClient } from './wire-client.js'
+import './needs-build.ts'
+import { isWindows } from './platform.ts'
+import type { Teardown } from './teardown.ts'
+import { until } from './until.ts'
+import { WireClient } from './wire-client.ts'
 
 export const MAIN = fileURLToPath(new URL('../../command/cli.cjs', import.meta.url))
 const READY = /^samsa is ready at (\S+):(\d+),/m

@@ -1,5 +1,5 @@
 import { dirname, resolve } from 'node:path'
-import { type RunResult, run } from './run.js'
+import { type RunResult, run } from './run.ts'
 
 const SANDBOX = resolve('test/support/sandbox.sh')
 const TIMEOUT_MS = 400_000

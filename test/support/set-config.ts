@@ -1,7 +1,7 @@
-import { ApiKey } from '../../src/protocol/api-keys.js'
-import { errorName } from '../../src/protocol/errors.js'
-import type { Body } from './requests/session.js'
-import { WireClient } from './wire-client.js'
+import { ApiKey } from '../../src/protocol/api-keys.ts'
+import { errorName } from '../../src/protocol/errors.ts'
+import type { Body } from './requests/session.ts'
+import { WireClient } from './wire-client.ts'
 
 /** Sets a config as an external client, and returns the name of the error code. */
 export async function setConfig(

@@ -1,4 +1,4 @@
-import type { Body, FixtureClient } from './broker-fixture.js'
+import type { Body, FixtureClient } from './broker-fixture.ts'
 
 const JOIN = 0
 const LEAVE = -1
@@ -19,13 +19,17 @@ export class ShareMember {
   memberEpoch = JOIN
   #sessionEpoch = 0
   readonly #topicIds = new Map<string, string>()
+  private readonly client: FixtureClient
+  private readonly groupId: string
+  readonly memberId: string
+  private readonly topics: readonly string[]
 
-  constructor(
-    private readonly client: FixtureClient,
-    private readonly groupId: string,
-    readonly memberId: string,
-    private readonly topics: readonly string[],
-  ) {}
+  constructor(client: FixtureClient, groupId: string, memberId: string, topics: readonly string[]) {
+    this.client = client
+    this.groupId = groupId
+    this.memberId = memberId
+    this.topics = topics
+  }
 
   /** Sends heartbeats until partitions are assigned, and returns the assignment. */
   async join(): Promise<Body> {

@@ -1,9 +1,9 @@
-import type { Clock } from '../../src/env/time/clock.js'
-import type { Exchange, Proceed } from '../../src/network/interceptor.js'
-import { ApiKey } from '../../src/protocol/api-keys.js'
-import type { FetchRequest } from '../../src/protocol/schema/fetch.js'
-import { FetchTracker } from '../../src/tools/diagnostics/history/fetch-tracker.js'
-import { FetchWatch } from '../../src/tools/diagnostics/watch/fetch-watch.js'
+import type { Clock } from '../../src/env/time/clock.ts'
+import type { Exchange, Proceed } from '../../src/network/interceptor.ts'
+import { ApiKey } from '../../src/protocol/api-keys.ts'
+import type { FetchRequest } from '../../src/protocol/schema/fetch.ts'
+import { FetchTracker } from '../../src/tools/diagnostics/history/fetch-tracker.ts'
+import { FetchWatch } from '../../src/tools/diagnostics/watch/fetch-watch.ts'
 
 /** A FetchWatch without a broker. It feeds the trackers itself. */
 export class StandaloneWatch extends FetchWatch {

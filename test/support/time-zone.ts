@@ -1,4 +1,4 @@
-import type { Teardown } from './teardown.js'
+import type { Teardown } from './teardown.ts'
 
 /** Sets the time zone of this process until the test ends. */
 export function setTimeZone(t: Teardown, zone: string): void {

@@ -1,4 +1,4 @@
-import { type Random, seededRandom } from '../../src/env/random.js'
+import { type Random, seededRandom } from '../../src/env/random.ts'
 
 /**
  * A second source of choices, for generators that are newer than the recorded seeds of former failures. Without

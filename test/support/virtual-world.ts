@@ -1,12 +1,12 @@
-import { silentLogger } from '../../src/env/logger.js'
-import { MemoryNetwork } from '../../src/env/net/memory-network.js'
-import { type Random, seededRandom } from '../../src/env/random.js'
-import { VirtualClock } from '../../src/env/time/virtual-clock.js'
-import { DEFAULT_BOUNDS } from '../../src/network/connection-limits.js'
-import { RequestDispatcher } from '../../src/network/dispatcher.js'
-import type { Handler } from '../../src/network/handler.js'
-import { SocketServer } from '../../src/network/socket-server.js'
-import { ANY_RATE } from './network/any-rate.js'
+import { silentLogger } from '../../src/env/logger.ts'
+import { MemoryNetwork } from '../../src/env/net/memory-network.ts'
+import { type Random, seededRandom } from '../../src/env/random.ts'
+import { VirtualClock } from '../../src/env/time/virtual-clock.ts'
+import { DEFAULT_BOUNDS } from '../../src/network/connection-limits.ts'
+import { RequestDispatcher } from '../../src/network/dispatcher.ts'
+import type { Handler } from '../../src/network/handler.ts'
+import { SocketServer } from '../../src/network/socket-server.ts'
+import { ANY_RATE } from './network/any-rate.ts'
 
 const START_MS = 1_700_000_000_000
 /** Sizes of a read, so that a Produce request arrives sometimes in pieces, and sometimes whole. */

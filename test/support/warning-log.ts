@@ -1,4 +1,4 @@
-import type { Logger } from '../../src/env/logger.js'
+import type { Logger } from '../../src/env/logger.ts'
 
 /** Returns a logger that collects the messages of warnings and errors. */
 export function warningLog(): { readonly logger: Logger; readonly warnings: string[] } {

@@ -1,15 +1,15 @@
 import { once } from 'node:events'
 import { connect, type Socket } from 'node:net'
-import { FrameReader } from '../../src/network/frame-reader.js'
-import { ApiKey } from '../../src/protocol/api-keys.js'
-import { apis } from '../../src/protocol/apis.js'
+import { FrameReader } from '../../src/network/frame-reader.ts'
+import { ApiKey } from '../../src/protocol/api-keys.ts'
+import { apis } from '../../src/protocol/apis.ts'
 import {
   RequestHeader,
   ResponseHeader,
   requestHeaderVersion,
   responseHeaderVersion,
-} from '../../src/protocol/codec/headers.js'
-import { decode, encode } from '../../src/protocol/codec/index.js'
+} from '../../src/protocol/codec/headers.ts'
+import { decode, encode } from '../../src/protocol/codec/index.ts'
 
 const MAX_RESPONSE_BYTES = 0x7fffffff
 
@@ -46,12 +46,15 @@ export class WireClient {
   static to(bootstrapServers: string): WireClient {
     return new WireClient(...splitAddress(bootstrapServers))
   }
+  private readonly host: string
+  private readonly port: number
+  private readonly login: Login | undefined
 
-  constructor(
-    private readonly host: string,
-    private readonly port: number,
-    private readonly login?: Login,
-  ) {}
+  constructor(host: string, port: number, login?: Login) {
+    this.host = host
+    this.port = port
+    this.login = login
+  }
 
   /** Sends `body` (fields with defaults may be left out) as `apiKey` in `version`. */
   async send(

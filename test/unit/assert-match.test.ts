@@ -1,5 +1,5 @@
 import t from 'tap'
-import { assertMatch } from '../support/assert-match.js'
+import { assertMatch } from '../support/assert-match.ts'
 
 /** Returns whether assertMatch leaves the comparison to tap, instead of failing it. */
 const hasLengthsOf = (actual: unknown, pattern: unknown) =>

@@ -1,12 +1,12 @@
 import { readFileSync } from 'node:fs'
 import t from 'tap'
-import { CASES, rowNames } from '../../bench/benchmarks/growth/cases.js'
-import { EXCLUSIONS } from '../../bench/benchmarks/growth/exclusions.js'
-import { TOOL_NAMES } from '../../src/tools/cli/kafka-tools/run.js'
-import { COMMAND_NAMES, loadDefinition } from '../../src/tools/cli/program.js'
-import { consoleRoutes } from '../../src/tools/console/server/console-handler.js'
-import type { ProblemMonitor } from '../../src/tools/diagnostics/diagnosis/report/monitor.js'
-import { controlRoutes } from '../../src/tools/embedded/control/control-handler.js'
+import { CASES, rowNames } from '../../bench/benchmarks/growth/cases.ts'
+import { EXCLUSIONS } from '../../bench/benchmarks/growth/exclusions.ts'
+import { TOOL_NAMES } from '../../src/tools/cli/kafka-tools/run.ts'
+import { COMMAND_NAMES, loadDefinition } from '../../src/tools/cli/program.ts'
+import { consoleRoutes } from '../../src/tools/console/server/console-handler.ts'
+import type { ProblemMonitor } from '../../src/tools/diagnostics/diagnosis/report/monitor.ts'
+import { controlRoutes } from '../../src/tools/embedded/control/control-handler.ts'
 
 async function commands(): Promise<string[]> {
   const definitions = await Promise.all(COMMAND_NAMES.map(loadDefinition))

@@ -5,7 +5,7 @@ import {
   replaceSections,
   replaceTables,
   updateObstacle,
-} from '../../bench/support/performance-page.js'
+} from '../../bench/support/performance-page.ts'
 
 const section = (name: string, text = 'old'): string =>
   `<!-- begin ${name} -->\n\n${text}\n\n<!-- end ${name} -->\n`

@@ -1,5 +1,5 @@
 import t from 'tap'
-import { Report, rounded } from '../../bench/support/report.js'
+import { Report, rounded } from '../../bench/support/report.ts'
 
 t.test('rounding removes only the zeros after the decimal point', async (t) => {
   t.strictSame([99.97, 10, 1.5, 0, 1234.5].map(rounded), ['100', '10', '1.5', '0', '1235'])

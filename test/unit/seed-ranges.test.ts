@@ -1,5 +1,5 @@
 import t from 'tap'
-import { type SeedPlan, selectSeeds } from '../support/seed-ranges.js'
+import { type SeedPlan, selectSeeds } from '../support/seed-ranges.ts'
 
 const PLAN: SeedPlan = {
   name: 'clusters',

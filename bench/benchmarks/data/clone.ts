@@ -1,9 +1,9 @@
 // The rows of the benchmark `data` for `samsa clone`, and for loading its result.
 
 import { rmSync } from 'node:fs'
-import { type Build, starterOf } from '../../support/brokers.js'
-import type { Figures } from '../../support/report.js'
-import { time } from '../../support/shell.js'
+import { type Build, starterOf } from '../../support/brokers.ts'
+import type { Figures } from '../../support/report.ts'
+import { time } from '../../support/shell.ts'
 
 export const CLONE_ROW = 'clone (kcat -J), s'
 

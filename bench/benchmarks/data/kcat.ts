@@ -1,12 +1,12 @@
 // The tasks of the benchmark `data` that kcat can do too, on topics with several partitions.
 
 import { readFileSync } from 'node:fs'
-import { shellQuote } from '../../../src/util/shell-quote.js'
-import type { Build } from '../../support/brokers.js'
-import { createTopic, deleteTopic } from '../../support/load/requests.js'
-import { firstPartitions, trackEndOffsets } from '../../support/load/verify.js'
-import type { Figures } from '../../support/report.js'
-import { requireLines, run, time } from '../../support/shell.js'
+import { shellQuote } from '../../../src/util/shell-quote.ts'
+import type { Build } from '../../support/brokers.ts'
+import { createTopic, deleteTopic } from '../../support/load/requests.ts'
+import { firstPartitions, trackEndOffsets } from '../../support/load/verify.ts'
+import type { Figures } from '../../support/report.ts'
+import { requireLines, run, time } from '../../support/shell.ts'
 
 const PARTITIONS = 6
 /** By default, kcat waits 500 ms at the end of a partition, and 1 s whenever its queue is full. */
@@ -54,11 +54,15 @@ interface Events {
 }
 
 export class KcatTasks {
-  private constructor(
-    private readonly build: Build,
-    private readonly port: number,
-    readonly events: Events,
-  ) {}
+  private readonly build: Build
+  private readonly port: number
+  readonly events: Events
+
+  private constructor(build: Build, port: number, events: Events) {
+    this.build = build
+    this.port = port
+    this.events = events
+  }
 
   /** Fills the topics that the tasks read. */
   static async prepare(build: Build, port: number, events: Events): Promise<KcatTasks> {

@@ -2,10 +2,10 @@
 
 import { readFileSync, writeFileSync } from 'node:fs'
 import { resolve } from 'node:path'
-import { shellQuote } from '../../../src/util/shell-quote.js'
-import type { Figures } from '../../support/report.js'
-import { requireLines, time } from '../../support/shell.js'
-import type { KcatTasks } from './kcat.js'
+import { shellQuote } from '../../../src/util/shell-quote.ts'
+import type { Figures } from '../../support/report.ts'
+import { requireLines, time } from '../../support/shell.ts'
+import type { KcatTasks } from './kcat.ts'
 
 const SCRIPT = resolve('bench/support/baselines/decode-values.cjs')
 const PROTO = `syntax = "proto3";

@@ -1,4 +1,4 @@
-import type { BrokerSnapshot, RunningBroker, TestScope } from '../../../src/index.js'
+import type { BrokerSnapshot, RunningBroker, TestScope } from '../../../src/index.ts'
 import {
   ALL,
   type Axis,
@@ -15,7 +15,7 @@ import {
   type Step,
   TOPICS,
   WITH_JOURNAL,
-} from './case.js'
+} from './case.ts'
 
 /** `produce` takes its records as arguments, whose number the stack limits. */
 const RECORDS_PER_CALL = 1000

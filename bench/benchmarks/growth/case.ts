@@ -1,4 +1,4 @@
-import type { RunningBroker, Seed, startBroker } from '../../../src/index.js'
+import type { RunningBroker, Seed, startBroker } from '../../../src/index.ts'
 
 /** The quantity that a run multiplies by ten. */
 export type Axis = 'records' | 'partitions' | 'topics' | 'groups'

@@ -1,7 +1,7 @@
-import { API_CASES } from './api-cases.js'
-import { type Axis, type Case, nameOf } from './case.js'
-import { COMMAND_CASES } from './command-cases.js'
-import { ROUTE_CASES } from './route-cases.js'
+import { API_CASES } from './api-cases.ts'
+import { type Axis, type Case, nameOf } from './case.ts'
+import { COMMAND_CASES } from './command-cases.ts'
+import { ROUTE_CASES } from './route-cases.ts'
 
 export const CASES: readonly Case[] = [...COMMAND_CASES, ...API_CASES, ...ROUTE_CASES]
 

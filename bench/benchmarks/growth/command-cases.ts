@@ -17,7 +17,7 @@ import {
   type Step,
   TOPICS,
   WITH_JOURNAL,
-} from './case.js'
+} from './case.ts'
 
 /** @param args separated by spaces. They can end with `< FILE`. */
 function command(

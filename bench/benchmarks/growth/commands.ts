@@ -5,9 +5,9 @@ import { devNull } from 'node:os'
 import { join, resolve } from 'node:path'
 import type { Readable } from 'node:stream'
 import { text } from 'node:stream/consumers'
-import type { RunningBroker } from '../../../src/index.js'
-import { DIST, ENVIRONMENT } from '../../support/brokers.js'
-import { killOnExit } from '../../support/children.js'
+import type { RunningBroker } from '../../../src/index.ts'
+import { DIST, ENVIRONMENT } from '../../support/brokers.ts'
+import { killOnExit } from '../../support/children.ts'
 
 const CLI = resolve(DIST, 'cli.cjs')
 const PROBE = resolve('bench/benchmarks/growth/usage-probe.cjs')
@@ -22,10 +22,13 @@ export interface Usage {
 
 /** Runs commands against a broker, and measures them. */
 export class Commands {
-  constructor(
-    private readonly broker: RunningBroker,
-    private readonly directory: string,
-  ) {}
+  private readonly broker: RunningBroker
+  private readonly directory: string
+
+  constructor(broker: RunningBroker, directory: string) {
+    this.broker = broker
+    this.directory = directory
+  }
 
   /** Discards the output. @throws Error if the command fails */
   async run(args: readonly string[], stdinFile?: string): Promise<Usage> {

@@ -1,6 +1,6 @@
-import type { Seed } from '../../../src/index.js'
-import { batchOf } from '../../support/load/requests.js'
-import type { Axis, Fixture } from './case.js'
+import type { Seed } from '../../../src/index.ts'
+import { batchOf } from '../../support/load/requests.ts'
+import type { Axis, Fixture } from './case.ts'
 
 const SMALL_PARTITION_RECORDS = 5
 const BATCH_RECORDS = 100

@@ -1,5 +1,5 @@
-import type { ResetPlan } from '../../../src/tools/console/groups/reset.js'
-import type { SearchPage } from '../../../src/tools/console/search/search-step.js'
+import type { ResetPlan } from '../../../src/tools/console/groups/reset.ts'
+import type { SearchPage } from '../../../src/tools/console/search/search-step.ts'
 import {
   ALL,
   type Axis,
@@ -19,7 +19,7 @@ import {
   type Step,
   TOPICS,
   WITH_JOURNAL,
-} from './case.js'
+} from './case.ts'
 
 interface RouteOptions extends CaseOptions {
   readonly query?: string

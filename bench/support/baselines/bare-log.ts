@@ -4,13 +4,13 @@
 import { openSync, readSync, writeSync } from 'node:fs'
 import { type AddressInfo, createServer, type Socket } from 'node:net'
 import { join } from 'node:path'
-import { FrameReader } from '../../../src/network/frame-reader.js'
-import { ApiKey } from '../../../src/protocol/api-keys.js'
-import { decodeRequestHeader, encodeResponseFrame } from '../../../src/protocol/codec/headers.js'
-import { decode } from '../../../src/protocol/codec/index.js'
-import { FetchRequest, FetchResponse } from '../../../src/protocol/schema/fetch.js'
-import { ProduceRequest, ProduceResponse } from '../../../src/protocol/schema/produce.js'
-import { FETCH_BYTES, RECORDS_PER_BATCH } from '../load/loads.js'
+import { FrameReader } from '../../../src/network/frame-reader.ts'
+import { ApiKey } from '../../../src/protocol/api-keys.ts'
+import { decodeRequestHeader, encodeResponseFrame } from '../../../src/protocol/codec/headers.ts'
+import { decode } from '../../../src/protocol/codec/index.ts'
+import { FetchRequest, FetchResponse } from '../../../src/protocol/schema/fetch.ts'
+import { ProduceRequest, ProduceResponse } from '../../../src/protocol/schema/produce.ts'
+import { FETCH_BYTES, RECORDS_PER_BATCH } from '../load/loads.ts'
 
 interface Topic {
   readonly file: number

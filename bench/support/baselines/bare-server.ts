@@ -4,12 +4,12 @@
 // decompresses each batch and recompresses it if its type differs.
 import { closeSync, openSync, unlinkSync, writevSync } from 'node:fs'
 import { join } from 'node:path'
-import type { NetworkSocket } from '../../../src/env/net/network.js'
-import { systemNetwork } from '../../../src/env/net/node-network.js'
-import { FrameReader } from '../../../src/network/frame-reader.js'
-import { encodeResponseFrame } from '../../../src/protocol/codec/headers.js'
-import { compress, decompress } from '../../../src/protocol/records/compression.js'
-import { crc32c } from '../../../src/protocol/records/crc32c.js'
+import type { NetworkSocket } from '../../../src/env/net/network.ts'
+import { systemNetwork } from '../../../src/env/net/node-network.ts'
+import { FrameReader } from '../../../src/network/frame-reader.ts'
+import { encodeResponseFrame } from '../../../src/protocol/codec/headers.ts'
+import { compress, decompress } from '../../../src/protocol/records/compression.ts'
+import { crc32c } from '../../../src/protocol/records/crc32c.ts'
 import {
   batchSize,
   type CompressionType,
@@ -17,10 +17,10 @@ import {
   HEADER_SIZE,
   MAGIC_V2,
   magic,
-} from '../../../src/protocol/records/index.js'
-import { ProduceResponse } from '../../../src/protocol/schema/produce.js'
-import { BufferPool } from '../../../src/util/buffer-pool.js'
-import { PRODUCE_VERSION } from '../load/requests.js'
+} from '../../../src/protocol/records/index.ts'
+import { ProduceResponse } from '../../../src/protocol/schema/produce.ts'
+import { BufferPool } from '../../../src/util/buffer-pool.ts'
+import { PRODUCE_VERSION } from '../load/requests.ts'
 
 /** A Produce request with one batch ends with three empty tagged-field lists. */
 const AFTER_BATCH_BYTES = 3

@@ -1,15 +1,15 @@
-import { ErrorCode } from '../../../src/protocol/errors.js'
-import { HeartbeatRequest } from '../../../src/protocol/schema/heartbeat.js'
-import { JoinGroupRequest } from '../../../src/protocol/schema/join-group.js'
-import { LeaveGroupRequest } from '../../../src/protocol/schema/leave-group.js'
-import { SyncGroupRequest } from '../../../src/protocol/schema/sync-group.js'
+import { ErrorCode } from '../../../src/protocol/errors.ts'
+import { HeartbeatRequest } from '../../../src/protocol/schema/heartbeat.ts'
+import { JoinGroupRequest } from '../../../src/protocol/schema/join-group.ts'
+import { LeaveGroupRequest } from '../../../src/protocol/schema/leave-group.ts'
+import { SyncGroupRequest } from '../../../src/protocol/schema/sync-group.ts'
 import {
   classicAssignment,
   subscription,
-} from '../../../test/support/requests/consumer-requests.js'
-import type { Body } from '../../../test/support/requests/session.js'
-import type { Connection } from './connection.js'
-import { type Group, type GroupMember, pause, REBALANCE_TIMEOUT_MS } from './group-member.js'
+} from '../../../test/support/requests/consumer-requests.ts'
+import type { Body } from '../../../test/support/requests/session.ts'
+import type { Connection } from './connection.ts'
+import { type Group, type GroupMember, pause, REBALANCE_TIMEOUT_MS } from './group-member.ts'
 
 const PROTOCOL_TYPE = 'consumer'
 const PROTOCOL_NAME = 'range'

@@ -1,6 +1,6 @@
-import { RawConnection } from './raw-connection.js'
-import { leaderCount, metadataFrame, produceFrame } from './requests.js'
-import { firstPartitions, trackEndOffsets } from './verify.js'
+import { RawConnection } from './raw-connection.ts'
+import { leaderCount, metadataFrame, produceFrame } from './requests.ts'
+import { firstPartitions, trackEndOffsets } from './verify.ts'
 
 const RECORD_BYTES = 100
 /** Latencies are discarded during this time, while V8 compiles the load generator. */

@@ -4,10 +4,10 @@ import {
   HEADER_SIZE,
   LOG_OVERHEAD,
   updateChecksum,
-} from '../../../src/protocol/records/index.js'
-import { CONNECTIONS, connectionsTo, saturate, type Throughput } from './loads.js'
-import { batchFrame } from './requests.js'
-import { firstPartitions, trackEndOffsets } from './verify.js'
+} from '../../../src/protocol/records/index.ts'
+import { CONNECTIONS, connectionsTo, saturate, type Throughput } from './loads.ts'
+import { batchFrame } from './requests.ts'
+import { firstPartitions, trackEndOffsets } from './verify.ts'
 
 /** Number of distinct batches to rotate through, so that consecutive batches differ. */
 const BATCHES = 8

@@ -1,7 +1,7 @@
-import type { Message } from '../../../src/protocol/codec/index.js'
-import type { Body } from '../../../test/support/requests/session.js'
-import { RawConnection } from './raw-connection.js'
-import { bodyOf, requestFrame } from './requests.js'
+import type { Message } from '../../../src/protocol/codec/index.ts'
+import type { Body } from '../../../test/support/requests/session.ts'
+import { RawConnection } from './raw-connection.ts'
+import { bodyOf, requestFrame } from './requests.ts'
 
 /** A client connection with one request in flight at a time. */
 export class Connection {

@@ -1,6 +1,6 @@
-import { ConsumerGroupHeartbeatRequest } from '../../../src/protocol/schema/consumer-group-heartbeat.js'
-import { REBALANCE_TIMEOUT_MS } from './group-member.js'
-import { countPartitions, type HeartbeatProtocol } from './heartbeat-member.js'
+import { ConsumerGroupHeartbeatRequest } from '../../../src/protocol/schema/consumer-group-heartbeat.ts'
+import { REBALANCE_TIMEOUT_MS } from './group-member.ts'
+import { countPartitions, type HeartbeatProtocol } from './heartbeat-member.ts'
 
 /** The heartbeat of consumer groups (KIP-848). */
 export const consumerHeartbeat: HeartbeatProtocol = {

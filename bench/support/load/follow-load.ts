@@ -1,7 +1,7 @@
-import { FETCH_BYTES, RECORD_BYTES, RECORDS_PER_BATCH, type Throughput } from './loads.js'
-import { RawConnection } from './raw-connection.js'
-import { batchOf, fetchFrame, produceFrame } from './requests.js'
-import { firstPartitions, trackEndOffsets } from './verify.js'
+import { FETCH_BYTES, RECORD_BYTES, RECORDS_PER_BATCH, type Throughput } from './loads.ts'
+import { RawConnection } from './raw-connection.ts'
+import { batchOf, fetchFrame, produceFrame } from './requests.ts'
+import { firstPartitions, trackEndOffsets } from './verify.ts'
 
 const FOLLOWERS = 10
 const IN_FLIGHT = 5

@@ -1,11 +1,11 @@
 import { randomUUID } from 'node:crypto'
-import type { Message } from '../../../src/protocol/codec/index.js'
-import { ErrorCode } from '../../../src/protocol/errors.js'
-import type { Body } from '../../../test/support/requests/session.js'
-import type { Connection } from './connection.js'
-import { type Group, type GroupMember, pause } from './group-member.js'
-import { RepeatedRequest } from './repeated-request.js'
-import { requestFrame } from './requests.js'
+import type { Message } from '../../../src/protocol/codec/index.ts'
+import { ErrorCode } from '../../../src/protocol/errors.ts'
+import type { Body } from '../../../test/support/requests/session.ts'
+import type { Connection } from './connection.ts'
+import { type Group, type GroupMember, pause } from './group-member.ts'
+import { RepeatedRequest } from './repeated-request.ts'
+import { requestFrame } from './requests.ts'
 
 const JOIN_EPOCH = 0
 const LEAVE_EPOCH = -1
@@ -35,12 +35,14 @@ export class HeartbeatMember implements GroupMember {
   #owned: Body | undefined
   /** Whether the member has received an assignment that it has not acknowledged yet. */
   #needsAck = false
+  private readonly protocol: HeartbeatProtocol
+  private readonly group: Group
+  private readonly connection: Connection
 
-  constructor(
-    private readonly protocol: HeartbeatProtocol,
-    private readonly group: Group,
-    private readonly connection: Connection,
-  ) {
+  constructor(protocol: HeartbeatProtocol, group: Group, connection: Connection) {
+    this.protocol = protocol
+    this.group = group
+    this.connection = connection
     this.#joining = this.#frame(JOIN_EPOCH, protocol.joining(group, this.#memberId))
     this.#unchanged = new RepeatedRequest((epoch) => this.#frame(epoch, {}))
   }

@@ -1,6 +1,6 @@
 import { createRequire } from 'node:module'
 import type * as KafkaJs from 'kafkajs'
-import { RECORD_BYTES, type Throughput } from './loads.js'
+import { RECORD_BYTES, type Throughput } from './loads.ts'
 
 const RECORDS_PER_SEND = 100
 

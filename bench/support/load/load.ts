@@ -1,6 +1,6 @@
 import { execFile } from 'node:child_process'
 import { promisify } from 'node:util'
-import { killOnExit } from '../children.js'
+import { killOnExit } from '../children.ts'
 
 const LOAD = new URL('./load.js', import.meta.url).pathname
 

@@ -1,6 +1,6 @@
-import { RawConnection } from './raw-connection.js'
-import { endOfFetched, fetchAllFrame, fetchFrame, produceFrame } from './requests.js'
-import { firstPartitions, trackEndOffsets } from './verify.js'
+import { RawConnection } from './raw-connection.ts'
+import { endOfFetched, fetchAllFrame, fetchFrame, produceFrame } from './requests.ts'
+import { firstPartitions, trackEndOffsets } from './verify.ts'
 
 export const RECORD_BYTES = 1024
 export const RECORDS_PER_BATCH = 16

@@ -1,6 +1,6 @@
-import { SaslAuthenticateRequest } from '../../../src/protocol/schema/sasl-authenticate.js'
-import { SaslHandshakeRequest } from '../../../src/protocol/schema/sasl-handshake.js'
-import { Connection } from './connection.js'
+import { SaslAuthenticateRequest } from '../../../src/protocol/schema/sasl-authenticate.ts'
+import { SaslHandshakeRequest } from '../../../src/protocol/schema/sasl-handshake.ts'
+import { Connection } from './connection.ts'
 
 const CONCURRENCY = 20
 

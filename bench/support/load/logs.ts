@@ -1,8 +1,8 @@
-import { buildBatch } from '../../../src/protocol/records/index.js'
-import { FETCH_BYTES, RECORD_BYTES, RECORDS_PER_BATCH, type Throughput } from './loads.js'
-import { RawConnection } from './raw-connection.js'
-import { batchFrame, endOfFetched, fetchFrame, produceFrame } from './requests.js'
-import { firstPartitions, trackEndOffsets } from './verify.js'
+import { buildBatch } from '../../../src/protocol/records/index.ts'
+import { FETCH_BYTES, RECORD_BYTES, RECORDS_PER_BATCH, type Throughput } from './loads.ts'
+import { RawConnection } from './raw-connection.ts'
+import { batchFrame, endOfFetched, fetchFrame, produceFrame } from './requests.ts'
+import { firstPartitions, trackEndOffsets } from './verify.ts'
 
 const IN_FLIGHT = 5
 const KEYED_VALUE_BYTES = 100

@@ -1,17 +1,17 @@
 // Usage: node load.js LOAD PORT TOPIC NUMBER...
 // Runs one load and prints its results as JSON.
-import { metadataRequests, singleRecords } from './closed-loop.js'
-import { compressedLoad } from './compressed-load.js'
-import { followLoad } from './follow-load.js'
-import { groupLoad, largeGroupLoad } from './group-load.js'
-import { kafkajsConsume, kafkajsProduce } from './kafkajs-load.js'
-import { catchUpLoad, fetchLoad, latencyLoad, produceLoad, replicatedLoad } from './loads.js'
-import { logins } from './logins.js'
-import { fill, fillEach, fillKeyed, fillSegments, scan, writeEach } from './logs.js'
-import { sessionLoad } from './session-load.js'
-import { shareLoad } from './share-load.js'
-import { spreadLoad } from './spread-load.js'
-import { transactionLoad } from './transaction-load.js'
+import { metadataRequests, singleRecords } from './closed-loop.ts'
+import { compressedLoad } from './compressed-load.ts'
+import { followLoad } from './follow-load.ts'
+import { groupLoad, largeGroupLoad } from './group-load.ts'
+import { kafkajsConsume, kafkajsProduce } from './kafkajs-load.ts'
+import { catchUpLoad, fetchLoad, latencyLoad, produceLoad, replicatedLoad } from './loads.ts'
+import { logins } from './logins.ts'
+import { fill, fillEach, fillKeyed, fillSegments, scan, writeEach } from './logs.ts'
+import { sessionLoad } from './session-load.ts'
+import { shareLoad } from './share-load.ts'
+import { spreadLoad } from './spread-load.ts'
+import { transactionLoad } from './transaction-load.ts'
 
 const loads = {
   'catch-up': catchUpLoad,

@@ -24,13 +24,17 @@ export class RawConnection {
   #received = 0
   /** Chunks of the current response, collected only with `keep`. */
   readonly #kept: Buffer[] = []
+  private readonly onResponse: (bytes: number, response: Buffer) => void
+  private readonly keep: boolean
 
   /** @param onResponse receives each response's size and, with `keep`, its bytes without the size prefix */
   private constructor(
     port: number,
-    private readonly onResponse: (bytes: number, response: Buffer) => void,
-    private readonly keep: boolean,
+    onResponse: (bytes: number, response: Buffer) => void,
+    keep: boolean,
   ) {
+    this.onResponse = onResponse
+    this.keep = keep
     const options = {
       port,
       host: '127.0.0.1',

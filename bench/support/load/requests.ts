@@ -1,27 +1,27 @@
-import { ConfigResourceType } from '../../../src/metadata/config/resource.js'
-import { apis } from '../../../src/protocol/apis.js'
-import { decodeResponseFrame, encodeRequestFrame } from '../../../src/protocol/codec/headers.js'
-import { type Message, ZERO_UUID } from '../../../src/protocol/codec/index.js'
-import { batchSize, buildBatch, lastOffset } from '../../../src/protocol/records/index.js'
-import { CreateTopicsRequest } from '../../../src/protocol/schema/create-topics.js'
-import { DeleteTopicsRequest } from '../../../src/protocol/schema/delete-topics.js'
+import { ConfigResourceType } from '../../../src/metadata/config/resource.ts'
+import { apis } from '../../../src/protocol/apis.ts'
+import { decodeResponseFrame, encodeRequestFrame } from '../../../src/protocol/codec/headers.ts'
+import { type Message, ZERO_UUID } from '../../../src/protocol/codec/index.ts'
+import { batchSize, buildBatch, lastOffset } from '../../../src/protocol/records/index.ts'
+import { CreateTopicsRequest } from '../../../src/protocol/schema/create-topics.ts'
+import { DeleteTopicsRequest } from '../../../src/protocol/schema/delete-topics.ts'
 import {
   DescribeQuorumRequest,
   type DescribeQuorumResponse,
-} from '../../../src/protocol/schema/describe-quorum.js'
-import { FetchRequest, FetchResponse } from '../../../src/protocol/schema/fetch.js'
+} from '../../../src/protocol/schema/describe-quorum.ts'
+import { FetchRequest, FetchResponse } from '../../../src/protocol/schema/fetch.ts'
 import {
   IncrementalAlterConfigsRequest,
   type IncrementalAlterConfigsResponse,
-} from '../../../src/protocol/schema/incremental-alter-configs.js'
+} from '../../../src/protocol/schema/incremental-alter-configs.ts'
 import {
   ListOffsetsRequest,
   type ListOffsetsResponse,
-} from '../../../src/protocol/schema/list-offsets.js'
-import { MetadataRequest, type MetadataResponse } from '../../../src/protocol/schema/metadata.js'
-import { ProduceRequest, type ProduceResponse } from '../../../src/protocol/schema/produce.js'
-import { errorsIn } from '../../../src/tools/cluster-client/response-errors.js'
-import { RawConnection } from './raw-connection.js'
+} from '../../../src/protocol/schema/list-offsets.ts'
+import { MetadataRequest, type MetadataResponse } from '../../../src/protocol/schema/metadata.ts'
+import { ProduceRequest, type ProduceResponse } from '../../../src/protocol/schema/produce.ts'
+import { errorsIn } from '../../../src/tools/cluster-client/response-errors.ts'
+import { RawConnection } from './raw-connection.ts'
 
 export const METADATA_VERSION = 12
 export const PRODUCE_VERSION = 11

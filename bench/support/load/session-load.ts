@@ -1,11 +1,11 @@
 import { setTimeout } from 'node:timers/promises'
-import { FetchRequest, type FetchResponse } from '../../../src/protocol/schema/fetch.js'
-import { ProduceRequest } from '../../../src/protocol/schema/produce.js'
-import type { ClosedLoop } from './closed-loop.js'
-import { Connection } from './connection.js'
-import { FETCH_BYTES } from './loads.js'
-import { FETCH_VERSION, offsetAt, PRODUCE_VERSION, produceFrame } from './requests.js'
-import { topicsOf } from './spread-load.js'
+import { FetchRequest, type FetchResponse } from '../../../src/protocol/schema/fetch.ts'
+import { ProduceRequest } from '../../../src/protocol/schema/produce.ts'
+import type { ClosedLoop } from './closed-loop.ts'
+import { Connection } from './connection.ts'
+import { FETCH_BYTES } from './loads.ts'
+import { FETCH_VERSION, offsetAt, PRODUCE_VERSION, produceFrame } from './requests.ts'
+import { topicsOf } from './spread-load.ts'
 
 const LATEST = -1n
 const RECORD_BYTES = 100

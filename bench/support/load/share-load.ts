@@ -1,11 +1,11 @@
-import type { Input } from '../../../src/protocol/codec/index.js'
-import { IncrementalAlterConfigsRequest } from '../../../src/protocol/schema/incremental-alter-configs.js'
-import { MetadataRequest } from '../../../src/protocol/schema/metadata.js'
-import { ShareFetchRequest } from '../../../src/protocol/schema/share-fetch.js'
-import { ShareGroupHeartbeatRequest } from '../../../src/protocol/schema/share-group-heartbeat.js'
-import { Connection } from './connection.js'
-import { waitForCoordinator } from './group-load.js'
-import type { Throughput } from './loads.js'
+import type { Input } from '../../../src/protocol/codec/index.ts'
+import { IncrementalAlterConfigsRequest } from '../../../src/protocol/schema/incremental-alter-configs.ts'
+import { MetadataRequest } from '../../../src/protocol/schema/metadata.ts'
+import { ShareFetchRequest } from '../../../src/protocol/schema/share-fetch.ts'
+import { ShareGroupHeartbeatRequest } from '../../../src/protocol/schema/share-group-heartbeat.ts'
+import { Connection } from './connection.ts'
+import { waitForCoordinator } from './group-load.ts'
+import type { Throughput } from './loads.ts'
 
 const MEMBERS = 4
 const GROUP_RESOURCE = 32

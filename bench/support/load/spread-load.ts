@@ -1,6 +1,6 @@
-import { saturate, type Throughput } from './loads.js'
-import { produceFrame } from './requests.js'
-import { firstPartitions, trackEndOffsets } from './verify.js'
+import { saturate, type Throughput } from './loads.ts'
+import { produceFrame } from './requests.ts'
+import { firstPartitions, trackEndOffsets } from './verify.ts'
 
 const RECORD_BYTES = 1000
 /** One request may create at most 10,000 metadata records, including the topic's own. */

@@ -1,6 +1,6 @@
-import { RawConnection } from './raw-connection.js'
-import { produceFrame } from './requests.js'
-import { firstPartitions, trackEndOffsets, type VerifyStored } from './verify.js'
+import { RawConnection } from './raw-connection.ts'
+import { produceFrame } from './requests.ts'
+import { firstPartitions, trackEndOffsets, type VerifyStored } from './verify.ts'
 
 const PER_SECOND = 500
 const RECORD_BYTES = 100
@@ -13,12 +13,12 @@ export class SteadyProducer {
   readonly #timer: NodeJS.Timeout
   #sent = 0
   #ended: () => void = () => {}
+  private readonly connection: RawConnection
+  private readonly verifyStored: VerifyStored
 
-  private constructor(
-    private readonly connection: RawConnection,
-    frame: Buffer,
-    private readonly verifyStored: VerifyStored,
-  ) {
+  private constructor(connection: RawConnection, frame: Buffer, verifyStored: VerifyStored) {
+    this.connection = connection
+    this.verifyStored = verifyStored
     this.#timer = setInterval(() => {
       const now = performance.now()
       for (; this.#sent < ((now - this.#startedMs) * PER_SECOND) / 1000; this.#sent++) {

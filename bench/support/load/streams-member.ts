@@ -1,6 +1,6 @@
-import { StreamsGroupHeartbeatRequest } from '../../../src/protocol/schema/streams-group-heartbeat.js'
-import { REBALANCE_TIMEOUT_MS } from './group-member.js'
-import { countPartitions, type HeartbeatProtocol } from './heartbeat-member.js'
+import { StreamsGroupHeartbeatRequest } from '../../../src/protocol/schema/streams-group-heartbeat.ts'
+import { REBALANCE_TIMEOUT_MS } from './group-member.ts'
+import { countPartitions, type HeartbeatProtocol } from './heartbeat-member.ts'
 
 /** The heartbeat of streams groups (KIP-1071), with one subtopology that reads the topic. */
 export const streamsHeartbeat: HeartbeatProtocol = {

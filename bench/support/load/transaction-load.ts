@@ -1,16 +1,16 @@
-import { ErrorCode } from '../../../src/protocol/errors.js'
-import { buildBatch } from '../../../src/protocol/records/index.js'
-import { EndTxnRequest, type EndTxnResponse } from '../../../src/protocol/schema/end-txn.js'
+import { ErrorCode } from '../../../src/protocol/errors.ts'
+import { buildBatch } from '../../../src/protocol/records/index.ts'
+import { EndTxnRequest, type EndTxnResponse } from '../../../src/protocol/schema/end-txn.ts'
 import {
   FindCoordinatorRequest,
   type FindCoordinatorResponse,
-} from '../../../src/protocol/schema/find-coordinator.js'
+} from '../../../src/protocol/schema/find-coordinator.ts'
 import {
   InitProducerIdRequest,
   type InitProducerIdResponse,
-} from '../../../src/protocol/schema/init-producer-id.js'
-import { ProduceRequest, type ProduceResponse } from '../../../src/protocol/schema/produce.js'
-import { Connection } from './connection.js'
+} from '../../../src/protocol/schema/init-producer-id.ts'
+import { ProduceRequest, type ProduceResponse } from '../../../src/protocol/schema/produce.ts'
+import { Connection } from './connection.ts'
 
 const RECORDS = Array.from({ length: 10 }, () => ({ value: Buffer.alloc(100, 'samsa ') }))
 /** `retry.backoff.ms` of Java's clients. */
@@ -25,11 +25,13 @@ export interface Commits {
 /** Behaves like the Java producer since Kafka 4.0 (KIP-890): the first batch starts the transaction. */
 class TransactionalProducer {
   #producer = { producerId: -1, producerEpoch: -1 }
+  private readonly connection: Connection
+  private readonly transactionalId: string
 
-  private constructor(
-    private readonly connection: Connection,
-    private readonly transactionalId: string,
-  ) {}
+  private constructor(connection: Connection, transactionalId: string) {
+    this.connection = connection
+    this.transactionalId = transactionalId
+  }
 
   static async open(port: number, transactionalId: string): Promise<TransactionalProducer> {
     const producer = new TransactionalProducer(await Connection.open(port), transactionalId)

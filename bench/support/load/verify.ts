@@ -2,9 +2,9 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import {
   ListOffsetsRequest,
   type ListOffsetsResponse,
-} from '../../../src/protocol/schema/list-offsets.js'
-import { errorsIn } from '../../../src/tools/cluster-client/response-errors.js'
-import { call } from './requests.js'
+} from '../../../src/protocol/schema/list-offsets.ts'
+import { errorsIn } from '../../../src/tools/cluster-client/response-errors.ts'
+import { call } from './requests.ts'
 
 /** A baseline server has no offsets. */
 const IS_BASELINE = process.env.BENCH_BASELINE === '1'

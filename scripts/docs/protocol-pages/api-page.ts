@@ -1,20 +1,20 @@
-import type { Api } from '../../../src/protocol/apis.js'
-import { requestHeaderVersion, responseHeaderVersion } from '../../../src/protocol/codec/headers.js'
-import type { Versions } from '../../../src/protocol/codec/index.js'
-import { frameSections } from '../../../src/tools/capture/decode/frames.js'
-import type { RequestVersion } from '../../../src/tools/capture/decode/guess.js'
-import { sectionLines } from '../../../src/tools/cli/commands/traffic/decode/lines.js'
+import type { Api } from '../../../src/protocol/apis.ts'
+import { requestHeaderVersion, responseHeaderVersion } from '../../../src/protocol/codec/headers.ts'
+import type { Versions } from '../../../src/protocol/codec/index.ts'
+import { frameSections } from '../../../src/tools/capture/decode/frames.ts'
+import type { RequestVersion } from '../../../src/tools/capture/decode/guess.ts'
+import { sectionLines } from '../../../src/tools/cli/commands/traffic/decode/lines.ts'
 import {
   apiExample,
   apiReference,
   type Example,
   errorReference,
   ruleTitlesOf,
-} from '../../../src/tools/protocol-reference/index.js'
-import { fieldTable } from './fields.js'
-import { errorLink, fileOf, prose, table } from './markdown.js'
-import { ruleLink } from './rule-page.js'
-import { errorRows } from './transaction-errors.js'
+} from '../../../src/tools/protocol-reference/index.ts'
+import { fieldTable } from './fields.ts'
+import { errorLink, fileOf, prose, table } from './markdown.ts'
+import { ruleLink } from './rule-page.ts'
+import { errorRows } from './transaction-errors.ts'
 
 export const isEmpty = ({ min, max }: Versions): boolean => max < min
 

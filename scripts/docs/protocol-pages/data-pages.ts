@@ -1,15 +1,15 @@
-import { type AnyMessage, includes } from '../../../src/protocol/codec/index.js'
-import { ErrorCode, type ErrorName } from '../../../src/protocol/errors.js'
-import { explainRequest } from '../../../src/tools/capture/explain/explain.js'
+import { type AnyMessage, includes } from '../../../src/protocol/codec/index.ts'
+import { ErrorCode, type ErrorName } from '../../../src/protocol/errors.ts'
+import { explainRequest } from '../../../src/tools/capture/explain/explain.ts'
 import {
   apiExample,
   type ErrorReference,
   errorReference,
   messageReference,
-} from '../../../src/tools/protocol-reference/index.js'
-import { isEmpty, rangeOf } from './api-page.js'
-import { fieldTable } from './fields.js'
-import { errorHeading, errorLink, prose, table } from './markdown.js'
+} from '../../../src/tools/protocol-reference/index.ts'
+import { isEmpty, rangeOf } from './api-page.ts'
+import { fieldTable } from './fields.ts'
+import { errorHeading, errorLink, prose, table } from './markdown.ts'
 
 const names = Object.keys(ErrorCode) as ErrorName[]
 

@@ -1,5 +1,5 @@
-import { errorLink, fileOf, prose, table } from './markdown.js'
-import { type ErrorRow, errorRows } from './transaction-errors.js'
+import { errorLink, fileOf, prose, table } from './markdown.ts'
+import { type ErrorRow, errorRows } from './transaction-errors.ts'
 
 /** Renders docs/protocol/exactly-once.md. */
 export function exactlyOncePage(): string {

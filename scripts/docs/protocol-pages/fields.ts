@@ -3,10 +3,10 @@ import {
   type Fields,
   type WireType,
   ZERO_UUID,
-} from '../../../src/protocol/codec/field.js'
-import type { Versions } from '../../../src/protocol/codec/index.js'
-import { planStruct } from '../../../src/protocol/codec/plan.js'
-import { prose, table } from './markdown.js'
+} from '../../../src/protocol/codec/field.ts'
+import type { Versions } from '../../../src/protocol/codec/index.ts'
+import { planStruct } from '../../../src/protocol/codec/plan.ts'
+import { prose, table } from './markdown.ts'
 
 type Texts = { readonly [path: string]: string }
 

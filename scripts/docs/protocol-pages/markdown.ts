@@ -1,6 +1,6 @@
-import { apis } from '../../../src/protocol/apis.js'
-import { ErrorCode, type ErrorName } from '../../../src/protocol/errors.js'
-import { otherMessages } from '../../../src/tools/protocol-reference/messages.js'
+import { apis } from '../../../src/protocol/apis.ts'
+import { ErrorCode, type ErrorName } from '../../../src/protocol/errors.ts'
+import { otherMessages } from '../../../src/tools/protocol-reference/messages.ts'
 
 /** Renders a table from cells that are already Markdown. */
 export function table(head: readonly string[], rows: readonly (readonly string[])[]): string {

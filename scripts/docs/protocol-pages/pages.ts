@@ -1,16 +1,16 @@
-import { apis } from '../../../src/protocol/apis.js'
+import { apis } from '../../../src/protocol/apis.ts'
 import {
   apiReference,
   conversationReference,
   termReference,
-} from '../../../src/tools/protocol-reference/index.js'
-import { otherMessages } from '../../../src/tools/protocol-reference/messages.js'
-import { apiPage, rangeOf } from './api-page.js'
-import { errorPage, legacyMessageTable, messageSections, recordBatchTable } from './data-pages.js'
-import { exactlyOncePage } from './exactly-once-page.js'
-import { fileOf, prose, table } from './markdown.js'
-import { rulePage } from './rule-page.js'
-import * as intros from './texts.js'
+} from '../../../src/tools/protocol-reference/index.ts'
+import { otherMessages } from '../../../src/tools/protocol-reference/messages.ts'
+import { apiPage, rangeOf } from './api-page.ts'
+import { errorPage, legacyMessageTable, messageSections, recordBatchTable } from './data-pages.ts'
+import { exactlyOncePage } from './exactly-once-page.ts'
+import { fileOf, prose, table } from './markdown.ts'
+import { rulePage } from './rule-page.ts'
+import * as intros from './texts.ts'
 
 /** Renders the pages of docs/protocol, by file name. */
 export async function protocolPages(): Promise<ReadonlyMap<string, string>> {

@@ -1,6 +1,6 @@
-import { ruleReference } from '../../../src/tools/protocol-reference/index.js'
-import type { Rule } from '../../../src/tools/protocol-reference/types.js'
-import { anchorOf, fileOf, prose, table } from './markdown.js'
+import { ruleReference } from '../../../src/tools/protocol-reference/index.ts'
+import type { Rule } from '../../../src/tools/protocol-reference/types.ts'
+import { anchorOf, fileOf, prose, table } from './markdown.ts'
 
 export const ruleLink = (title: string): string => `[${title}](rules.md#${anchorOf(title)})`
 

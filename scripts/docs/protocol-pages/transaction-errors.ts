@@ -1,5 +1,5 @@
-import type { ApiName } from '../../../src/protocol/api-keys.js'
-import { ErrorCode, type ErrorName, isRetriableCode } from '../../../src/protocol/errors.js'
+import type { ApiName } from '../../../src/protocol/api-keys.ts'
+import { ErrorCode, type ErrorName, isRetriableCode } from '../../../src/protocol/errors.ts'
 
 /** The reactions of a transactional client, which docs/protocol/exactly-once.md defines. */
 export type Action = 'retry' | 'abort and rewind' | 'reinitialize' | 'rejoin' | 'stop'

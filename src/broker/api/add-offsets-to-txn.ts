@@ -1,15 +1,15 @@
-import type { GroupCoordinator } from '../../coordinator/group/group-coordinator.js'
-import { OFFSETS_TOPIC } from '../../coordinator/group/offsets-topic.js'
-import { TopicPartitions } from '../../coordinator/transaction/topic-partitions.js'
-import type { TransactionCoordinator } from '../../coordinator/transaction/transaction-coordinator.js'
-import { type Handler, handler } from '../../network/handler.js'
+import type { GroupCoordinator } from '../../coordinator/group/group-coordinator.ts'
+import { OFFSETS_TOPIC } from '../../coordinator/group/offsets-topic.ts'
+import { TopicPartitions } from '../../coordinator/transaction/topic-partitions.ts'
+import type { TransactionCoordinator } from '../../coordinator/transaction/transaction-coordinator.ts'
+import { type Handler, handler } from '../../network/handler.ts'
 import {
   AddOffsetsToTxnRequest,
   AddOffsetsToTxnResponse,
-} from '../../protocol/schema/add-offsets-to-txn.js'
-import { AclOperation, type Authorizer } from '../../security/authorizer.js'
-import { requireGroup } from '../groups/group-access.js'
-import { requireTransactionalId } from '../transactions/transaction-access.js'
+} from '../../protocol/schema/add-offsets-to-txn.ts'
+import { AclOperation, type Authorizer } from '../../security/authorizer.ts'
+import { requireGroup } from '../groups/group-access.ts'
+import { requireTransactionalId } from '../transactions/transaction-access.ts'
 
 export interface AddOffsetsToTxnServices {
   readonly authorizer: Authorizer

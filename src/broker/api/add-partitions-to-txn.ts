@@ -6,18 +6,18 @@ import {
   transactionsToAddTo,
   uniformResult,
   VERSION_WITH_BATCHES,
-} from '../../coordinator/transaction/added-partitions.js'
-import type { TransactionCoordinator } from '../../coordinator/transaction/transaction-coordinator.js'
-import type { MetadataImage } from '../../metadata/image.js'
-import { type Handler, handler, type RequestContext } from '../../network/handler.js'
-import { ErrorCode } from '../../protocol/errors.js'
+} from '../../coordinator/transaction/added-partitions.ts'
+import type { TransactionCoordinator } from '../../coordinator/transaction/transaction-coordinator.ts'
+import type { MetadataImage } from '../../metadata/image.ts'
+import { type Handler, handler, type RequestContext } from '../../network/handler.ts'
+import { ErrorCode } from '../../protocol/errors.ts'
 import {
   AddPartitionsToTxnRequest,
   AddPartitionsToTxnResponse,
-} from '../../protocol/schema/add-partitions-to-txn.js'
-import { AclOperation, type Authorizer, ResourceType } from '../../security/authorizer.js'
-import { requireBroker } from '../cluster/cluster-alteration.js'
-import { isInternalTopic } from '../internal-topic.js'
+} from '../../protocol/schema/add-partitions-to-txn.ts'
+import { AclOperation, type Authorizer, ResourceType } from '../../security/authorizer.ts'
+import { requireBroker } from '../cluster/cluster-alteration.ts'
+import { isInternalTopic } from '../internal-topic.ts'
 
 export interface AddPartitionsToTxnServices {
   readonly authorizer: Authorizer

@@ -1,11 +1,11 @@
-import { toApiError } from '../../controller/api-error.js'
-import { type Handler, handler } from '../../network/handler.js'
-import { AddRaftVoterRequest, AddRaftVoterResponse } from '../../protocol/schema/add-raft-voter.js'
+import { toApiError } from '../../controller/api-error.ts'
+import { type Handler, handler } from '../../network/handler.ts'
+import { AddRaftVoterRequest, AddRaftVoterResponse } from '../../protocol/schema/add-raft-voter.ts'
 import {
   type ClusterAlterationServices,
   requireVoterChanges,
-} from '../cluster/cluster-alteration.js'
-import { forward } from '../cluster/forwarding.js'
+} from '../cluster/cluster-alteration.ts'
+import { forward } from '../cluster/forwarding.ts'
 
 /** Adds a voter to the metadata quorum (KIP-853). */
 export const addRaftVoter = (services: ClusterAlterationServices): Handler =>

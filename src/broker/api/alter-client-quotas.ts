@@ -1,18 +1,18 @@
-import { type ApiError, apiError, toApiError } from '../../controller/api-error.js'
-import { isKnownHost } from '../../env/net/host.js'
-import { QuotaEntityType } from '../../metadata/client-quota.js'
-import { type Handler, handler } from '../../network/handler.js'
-import { ErrorCode, errorText } from '../../protocol/errors.js'
+import { type ApiError, apiError, toApiError } from '../../controller/api-error.ts'
+import { isKnownHost } from '../../env/net/host.ts'
+import { QuotaEntityType } from '../../metadata/client-quota.ts'
+import { type Handler, handler } from '../../network/handler.ts'
+import { ErrorCode, errorText } from '../../protocol/errors.ts'
 import {
   AlterClientQuotasRequest,
   AlterClientQuotasResponse,
-} from '../../protocol/schema/alter-client-quotas.js'
-import { AclOperation } from '../../security/authorizer.js'
+} from '../../protocol/schema/alter-client-quotas.ts'
+import { AclOperation } from '../../security/authorizer.ts'
 import {
   type ClusterAlterationServices,
   requireClusterAccess,
-} from '../cluster/cluster-alteration.js'
-import { forward } from '../cluster/forwarding.js'
+} from '../cluster/cluster-alteration.ts'
+import { forward } from '../cluster/forwarding.ts'
 
 const UNAUTHORIZED_MESSAGE = errorText(ErrorCode.CLUSTER_AUTHORIZATION_FAILED)
 

@@ -1,8 +1,8 @@
-import { toApiError } from '../../controller/api-error.js'
-import { ConfigResourceType } from '../../metadata/config/resource.js'
-import { type Handler, handler, type RequestContext } from '../../network/handler.js'
-import { AlterConfigsRequest, AlterConfigsResponse } from '../../protocol/schema/alter-configs.js'
-import { forward } from '../cluster/forwarding.js'
+import { toApiError } from '../../controller/api-error.ts'
+import { ConfigResourceType } from '../../metadata/config/resource.ts'
+import { type Handler, handler, type RequestContext } from '../../network/handler.ts'
+import { AlterConfigsRequest, AlterConfigsResponse } from '../../protocol/schema/alter-configs.ts'
+import { forward } from '../cluster/forwarding.ts'
 import {
   alterConfigsOf,
   type ConfigAlterationServices,
@@ -10,7 +10,7 @@ import {
   requireBrokerSettings,
   requireStoredType,
   requireValues,
-} from '../config/config-alteration.js'
+} from '../config/config-alteration.ts'
 
 type Resource = AlterConfigsRequest['resources'][number]
 

@@ -1,10 +1,10 @@
-import { toApiError } from '../../controller/api-error.js'
-import { type Handler, handler } from '../../network/handler.js'
+import { toApiError } from '../../controller/api-error.ts'
+import { type Handler, handler } from '../../network/handler.ts'
 import {
   AlterPartitionReassignmentsRequest,
   AlterPartitionReassignmentsResponse,
-} from '../../protocol/schema/alter-partition-reassignments.js'
-import { alterCluster, type ClusterAlterationServices } from '../cluster/cluster-alteration.js'
+} from '../../protocol/schema/alter-partition-reassignments.ts'
+import { alterCluster, type ClusterAlterationServices } from '../cluster/cluster-alteration.ts'
 
 /**
  * Starts or cancels partition reassignments (Kafka's

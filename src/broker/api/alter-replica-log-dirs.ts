@@ -1,23 +1,23 @@
-import type { Logger } from '../../env/logger.js'
-import { type Handler, handler } from '../../network/handler.js'
-import { asKafkaError } from '../../network/unexpected-error.js'
-import type { Input } from '../../protocol/codec/index.js'
-import { ErrorCode, errorName, KafkaError } from '../../protocol/errors.js'
+import type { Logger } from '../../env/logger.ts'
+import { type Handler, handler } from '../../network/handler.ts'
+import { asKafkaError } from '../../network/unexpected-error.ts'
+import type { Input } from '../../protocol/codec/index.ts'
+import { ErrorCode, errorName, KafkaError } from '../../protocol/errors.ts'
 import {
   AlterReplicaLogDirsRequest,
   AlterReplicaLogDirsResponse,
-} from '../../protocol/schema/alter-replica-log-dirs.js'
+} from '../../protocol/schema/alter-replica-log-dirs.ts'
 import {
   AclOperation,
   type Authorizer,
   CLUSTER_NAME,
   ResourceType,
-} from '../../security/authorizer.js'
-import type { LogManager } from '../../storage/directories/log-manager.js'
-import { canHaveFutureDirectory } from '../../storage/file-names.js'
-import type { LogDirectory } from '../../storage/log/log.js'
-import type { DynamicBrokerConfig } from '../config/dynamic-broker-config.js'
-import type { ReplicaManager } from '../replica-manager.js'
+} from '../../security/authorizer.ts'
+import type { LogManager } from '../../storage/directories/log-manager.ts'
+import { canHaveFutureDirectory } from '../../storage/file-names.ts'
+import type { LogDirectory } from '../../storage/log/log.ts'
+import type { DynamicBrokerConfig } from '../config/dynamic-broker-config.ts'
+import type { ReplicaManager } from '../replica-manager.ts'
 
 export interface AlterReplicaLogDirsServices {
   readonly logs: LogManager

@@ -1,10 +1,10 @@
-import { toApiError } from '../../controller/api-error.js'
-import { type Handler, handler } from '../../network/handler.js'
+import { toApiError } from '../../controller/api-error.ts'
+import { type Handler, handler } from '../../network/handler.ts'
 import {
   AlterUserScramCredentialsRequest,
   AlterUserScramCredentialsResponse,
-} from '../../protocol/schema/alter-user-scram-credentials.js'
-import { alterCluster, type ClusterAlterationServices } from '../cluster/cluster-alteration.js'
+} from '../../protocol/schema/alter-user-scram-credentials.ts'
+import { alterCluster, type ClusterAlterationServices } from '../cluster/cluster-alteration.ts'
 
 /** Sets and removes users' SCRAM credentials (Kafka's `ControllerApis.handleAlterUserScramCredentials`). */
 export const alterUserScramCredentials = (services: ClusterAlterationServices): Handler =>

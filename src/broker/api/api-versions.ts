@@ -1,12 +1,12 @@
-import { KRAFT_VERSION, METADATA_VERSION, supportedFeatures } from '../../metadata/features.js'
-import type { MetadataImage } from '../../metadata/image.js'
-import type { ListedApi } from '../../network/handler.js'
-import { type Handler, handler } from '../../network/handler.js'
-import { ApiKey } from '../../protocol/api-keys.js'
-import { ErrorCode, KafkaError } from '../../protocol/errors.js'
-import { inHashOrder, javaHashCode } from '../../protocol/java/hash.js'
-import { ApiVersionsRequest, ApiVersionsResponse } from '../../protocol/schema/api-versions.js'
-import type { ClientTelemetry } from '../telemetry/client-telemetry.js'
+import { KRAFT_VERSION, METADATA_VERSION, supportedFeatures } from '../../metadata/features.ts'
+import type { MetadataImage } from '../../metadata/image.ts'
+import type { ListedApi } from '../../network/handler.ts'
+import { type Handler, handler } from '../../network/handler.ts'
+import { ApiKey } from '../../protocol/api-keys.ts'
+import { ErrorCode, KafkaError } from '../../protocol/errors.ts'
+import { inHashOrder, javaHashCode } from '../../protocol/java/hash.ts'
+import { ApiVersionsRequest, ApiVersionsResponse } from '../../protocol/schema/api-versions.ts'
+import type { ClientTelemetry } from '../telemetry/client-telemetry.ts'
 
 /** Valid client software names and versions (KIP-511). */
 const SOFTWARE = /^[a-zA-Z0-9](?:[a-zA-Z0-9\-.]*[a-zA-Z0-9])?$/

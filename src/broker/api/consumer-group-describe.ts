@@ -1,18 +1,18 @@
-import { consumerDescribeError } from '../../coordinator/group/consumer/description.js'
+import { consumerDescribeError } from '../../coordinator/group/consumer/description.ts'
 import type {
   DescribedConsumerGroup,
   GroupCoordinator,
-} from '../../coordinator/group/group-coordinator.js'
-import type { MetadataImage } from '../../metadata/image.js'
-import { type Handler, handler } from '../../network/handler.js'
+} from '../../coordinator/group/group-coordinator.ts'
+import type { MetadataImage } from '../../metadata/image.ts'
+import { type Handler, handler } from '../../network/handler.ts'
 import {
   ConsumerGroupDescribeRequest,
   ConsumerGroupDescribeResponse,
-} from '../../protocol/schema/consumer-group-describe.js'
-import type { Authorizer } from '../../security/authorizer.js'
-import type { DynamicBrokerConfig } from '../config/dynamic-broker-config.js'
-import { requireConsumerProtocol } from '../groups/consumer-protocol.js'
-import { describeGroups } from '../groups/group-descriptions.js'
+} from '../../protocol/schema/consumer-group-describe.ts'
+import type { Authorizer } from '../../security/authorizer.ts'
+import type { DynamicBrokerConfig } from '../config/dynamic-broker-config.ts'
+import { requireConsumerProtocol } from '../groups/consumer-protocol.ts'
+import { describeGroups } from '../groups/group-descriptions.ts'
 
 export interface ConsumerGroupDescribeServices {
   readonly groups: GroupCoordinator

@@ -1,21 +1,21 @@
-import { consumerHeartbeatError } from '../../coordinator/group/consumer/heartbeat.js'
-import type { GroupCoordinator } from '../../coordinator/group/group-coordinator.js'
-import type { MetadataImage } from '../../metadata/image.js'
-import { type Handler, handler } from '../../network/handler.js'
-import { ErrorCode, KafkaError } from '../../protocol/errors.js'
+import { consumerHeartbeatError } from '../../coordinator/group/consumer/heartbeat.ts'
+import type { GroupCoordinator } from '../../coordinator/group/group-coordinator.ts'
+import type { MetadataImage } from '../../metadata/image.ts'
+import { type Handler, handler } from '../../network/handler.ts'
+import { ErrorCode, KafkaError } from '../../protocol/errors.ts'
 import {
   ConsumerGroupHeartbeatRequest,
   ConsumerGroupHeartbeatResponse,
-} from '../../protocol/schema/consumer-group-heartbeat.js'
+} from '../../protocol/schema/consumer-group-heartbeat.ts'
 import {
   AclOperation,
   type Authorizer,
   type Purpose,
   ResourceType,
-} from '../../security/authorizer.js'
-import type { DynamicBrokerConfig } from '../config/dynamic-broker-config.js'
-import { requireConsumerProtocol } from '../groups/consumer-protocol.js'
-import { requireGroup } from '../groups/group-access.js'
+} from '../../security/authorizer.ts'
+import type { DynamicBrokerConfig } from '../config/dynamic-broker-config.ts'
+import { requireConsumerProtocol } from '../groups/consumer-protocol.ts'
+import { requireGroup } from '../groups/group-access.ts'
 
 export interface ConsumerGroupHeartbeatServices {
   readonly groups: GroupCoordinator

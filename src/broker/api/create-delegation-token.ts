@@ -1,14 +1,14 @@
-import { ANONYMOUS, type Handler, handler, type RequestContext } from '../../network/handler.js'
-import { principalParts, USER_TYPE } from '../../network/principal.js'
-import { ErrorCode } from '../../protocol/errors.js'
+import { ANONYMOUS, type Handler, handler, type RequestContext } from '../../network/handler.ts'
+import { principalParts, USER_TYPE } from '../../network/principal.ts'
+import { ErrorCode } from '../../protocol/errors.ts'
 import {
   CreateDelegationTokenRequest,
   CreateDelegationTokenResponse,
-} from '../../protocol/schema/create-delegation-token.js'
-import { AclOperation, ResourceType } from '../../security/authorizer.js'
-import { tokenOwner } from '../../security/delegation-tokens.js'
-import { forward } from '../cluster/forwarding.js'
-import { mayUseTokens, NO_TIME, requesterParts, type TokenServices } from '../token-access.js'
+} from '../../protocol/schema/create-delegation-token.ts'
+import { AclOperation, ResourceType } from '../../security/authorizer.ts'
+import { tokenOwner } from '../../security/delegation-tokens.ts'
+import { forward } from '../cluster/forwarding.ts'
+import { mayUseTokens, NO_TIME, requesterParts, type TokenServices } from '../token-access.ts'
 
 /** Creates a delegation token (KIP-48, Kafka's `KafkaApis.handleCreateTokenRequest`). */
 export const createDelegationToken = (services: TokenServices): Handler =>

@@ -1,12 +1,12 @@
-import { type ApiError, apiError, duplicates, toApiError } from '../../controller/api-error.js'
-import { type Handler, handler } from '../../network/handler.js'
-import { ErrorCode } from '../../protocol/errors.js'
+import { type ApiError, apiError, duplicates, toApiError } from '../../controller/api-error.ts'
+import { type Handler, handler } from '../../network/handler.ts'
+import { ErrorCode } from '../../protocol/errors.ts'
 import {
   CreatePartitionsRequest,
   CreatePartitionsResponse,
-} from '../../protocol/schema/create-partitions.js'
-import { AclOperation, type Authorizer, ResourceType } from '../../security/authorizer.js'
-import { type ForwardingServices, forward } from '../cluster/forwarding.js'
+} from '../../protocol/schema/create-partitions.ts'
+import { AclOperation, type Authorizer, ResourceType } from '../../security/authorizer.ts'
+import { type ForwardingServices, forward } from '../cluster/forwarding.ts'
 
 export interface CreatePartitionsServices extends ForwardingServices {
   readonly authorizer: Authorizer

@@ -1,15 +1,15 @@
-import { type ApiError, apiError, duplicates, toApiError } from '../../controller/api-error.js'
-import { type Handler, handler, type RequestContext } from '../../network/handler.js'
-import { ErrorCode } from '../../protocol/errors.js'
-import { METADATA_TOPIC } from '../../protocol/metadata-topic.js'
-import { CreateTopicsRequest, CreateTopicsResponse } from '../../protocol/schema/create-topics.js'
+import { type ApiError, apiError, duplicates, toApiError } from '../../controller/api-error.ts'
+import { type Handler, handler, type RequestContext } from '../../network/handler.ts'
+import { ErrorCode } from '../../protocol/errors.ts'
+import { METADATA_TOPIC } from '../../protocol/metadata-topic.ts'
+import { CreateTopicsRequest, CreateTopicsResponse } from '../../protocol/schema/create-topics.ts'
 import {
   AclOperation,
   type Authorizer,
   isAllowedOnTopicOrCluster,
   ResourceType,
-} from '../../security/authorizer.js'
-import { type ForwardingServices, forward } from '../cluster/forwarding.js'
+} from '../../security/authorizer.ts'
+import { type ForwardingServices, forward } from '../cluster/forwarding.ts'
 
 const { CREATE, DESCRIBE_CONFIGS } = AclOperation
 const { TOPIC } = ResourceType

@@ -1,8 +1,8 @@
-import { toApiError } from '../../controller/api-error.js'
-import { type Handler, handler } from '../../network/handler.js'
-import { DeleteAclsRequest, DeleteAclsResponse } from '../../protocol/schema/delete-acls.js'
-import { type AclRequestServices, handleAclRequest } from '../acl-request.js'
-import { alterCluster, type ClusterAlterationServices } from '../cluster/cluster-alteration.js'
+import { toApiError } from '../../controller/api-error.ts'
+import { type Handler, handler } from '../../network/handler.ts'
+import { DeleteAclsRequest, DeleteAclsResponse } from '../../protocol/schema/delete-acls.ts'
+import { type AclRequestServices, handleAclRequest } from '../acl-request.ts'
+import { alterCluster, type ClusterAlterationServices } from '../cluster/cluster-alteration.ts'
 
 const DISABLED = 'No Authorizer is configured.'
 

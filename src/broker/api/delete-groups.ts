@@ -1,8 +1,8 @@
-import type { GroupCoordinator } from '../../coordinator/group/group-coordinator.js'
-import { type Handler, handler } from '../../network/handler.js'
-import { ErrorCode } from '../../protocol/errors.js'
-import { DeleteGroupsRequest, DeleteGroupsResponse } from '../../protocol/schema/delete-groups.js'
-import { AclOperation, type Authorizer, ResourceType } from '../../security/authorizer.js'
+import type { GroupCoordinator } from '../../coordinator/group/group-coordinator.ts'
+import { type Handler, handler } from '../../network/handler.ts'
+import { ErrorCode } from '../../protocol/errors.ts'
+import { DeleteGroupsRequest, DeleteGroupsResponse } from '../../protocol/schema/delete-groups.ts'
+import { AclOperation, type Authorizer, ResourceType } from '../../security/authorizer.ts'
 
 /** Deletes empty groups and their offsets (KIP-229). */
 export const deleteGroups = ({

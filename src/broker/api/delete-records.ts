@@ -1,18 +1,18 @@
-import type { Disk } from '../../env/disk/disk.js'
-import type { Logger } from '../../env/logger.js'
-import { WorkBudget } from '../../env/time/scheduler.js'
-import { type Handler, handler, type RequestContext } from '../../network/handler.js'
-import { asKafkaError } from '../../network/unexpected-error.js'
-import type { Input } from '../../protocol/codec/index.js'
-import { ErrorCode, KafkaError } from '../../protocol/errors.js'
+import type { Disk } from '../../env/disk/disk.ts'
+import type { Logger } from '../../env/logger.ts'
+import { WorkBudget } from '../../env/time/scheduler.ts'
+import { type Handler, handler, type RequestContext } from '../../network/handler.ts'
+import { asKafkaError } from '../../network/unexpected-error.ts'
+import type { Input } from '../../protocol/codec/index.ts'
+import { ErrorCode, KafkaError } from '../../protocol/errors.ts'
 import {
   DeleteRecordsRequest,
   DeleteRecordsResponse,
-} from '../../protocol/schema/delete-records.js'
-import { AclOperation, type Authorizer, ResourceType } from '../../security/authorizer.js'
-import { isInternalTopic } from '../internal-topic.js'
-import { PARTITIONS_PER_SLICE } from '../partition.js'
-import type { ReplicaManager } from '../replica-manager.js'
+} from '../../protocol/schema/delete-records.ts'
+import { AclOperation, type Authorizer, ResourceType } from '../../security/authorizer.ts'
+import { isInternalTopic } from '../internal-topic.ts'
+import { PARTITIONS_PER_SLICE } from '../partition.ts'
+import type { ReplicaManager } from '../replica-manager.ts'
 
 /** `lowWatermark` in an error response. */
 const NO_LOW_WATERMARK = -1

@@ -1,14 +1,14 @@
-import { type Handler, handler } from '../../network/handler.js'
-import { ZERO_UUID } from '../../protocol/codec/index.js'
-import { ErrorCode, errorText } from '../../protocol/errors.js'
+import { type Handler, handler } from '../../network/handler.ts'
+import { ZERO_UUID } from '../../protocol/codec/index.ts'
+import { ErrorCode, errorText } from '../../protocol/errors.ts'
 import {
   DeleteShareGroupOffsetsRequest,
   DeleteShareGroupOffsetsResponse,
-} from '../../protocol/schema/delete-share-group-offsets.js'
-import { AclOperation, ResourceType } from '../../security/authorizer.js'
-import { requireGroup } from '../groups/group-access.js'
-import { requireShareProtocol } from '../share/share-protocol.js'
-import type { ShareGroupServices } from './share-group-heartbeat.js'
+} from '../../protocol/schema/delete-share-group-offsets.ts'
+import { AclOperation, ResourceType } from '../../security/authorizer.ts'
+import { requireGroup } from '../groups/group-access.ts'
+import { requireShareProtocol } from '../share/share-protocol.ts'
+import type { ShareGroupServices } from './share-group-heartbeat.ts'
 
 /** Deletes an empty share group's offsets for the given topics (KIP-932). */
 export const deleteShareGroupOffsets = (services: ShareGroupServices): Handler =>

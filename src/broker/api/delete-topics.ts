@@ -1,17 +1,17 @@
-import { type ApiError, apiError, duplicates, toApiError } from '../../controller/api-error.js'
-import type { MetadataImage } from '../../metadata/image.js'
-import { type Handler, handler, type RequestContext } from '../../network/handler.js'
-import { ZERO_UUID } from '../../protocol/codec/index.js'
-import { ErrorCode, KafkaError } from '../../protocol/errors.js'
-import { DeleteTopicsRequest, DeleteTopicsResponse } from '../../protocol/schema/delete-topics.js'
+import { type ApiError, apiError, duplicates, toApiError } from '../../controller/api-error.ts'
+import type { MetadataImage } from '../../metadata/image.ts'
+import { type Handler, handler, type RequestContext } from '../../network/handler.ts'
+import { ZERO_UUID } from '../../protocol/codec/index.ts'
+import { ErrorCode, KafkaError } from '../../protocol/errors.ts'
+import { DeleteTopicsRequest, DeleteTopicsResponse } from '../../protocol/schema/delete-topics.ts'
 import {
   AclOperation,
   type Authorizer,
   isAllowedOnTopicOrCluster,
-} from '../../security/authorizer.js'
-import type { DeletedTopics } from '../cluster/deleted-topics.js'
-import { type ForwardingServices, forward } from '../cluster/forwarding.js'
-import type { DynamicBrokerConfig } from '../config/dynamic-broker-config.js'
+} from '../../security/authorizer.ts'
+import type { DeletedTopics } from '../cluster/deleted-topics.ts'
+import { type ForwardingServices, forward } from '../cluster/forwarding.ts'
+import type { DynamicBrokerConfig } from '../config/dynamic-broker-config.ts'
 
 /** First version that supports TOPIC_DELETION_DISABLED. */
 const VERSION_WITH_DELETION_DISABLED = 3
@@ -67,12 +67,19 @@ class Deletion {
   readonly #results: TopicResponse[] = []
   /** Topic names by id. */
   readonly #deletable = new Map<string, string>()
+  private readonly services: DeleteTopicsServices
+  private readonly context: RequestContext
+  private readonly request: DeleteTopicsRequest
 
   constructor(
-    private readonly services: DeleteTopicsServices,
-    private readonly context: RequestContext,
-    private readonly request: DeleteTopicsRequest,
-  ) {}
+    services: DeleteTopicsServices,
+    context: RequestContext,
+    request: DeleteTopicsRequest,
+  ) {
+    this.services = services
+    this.context = context
+    this.request = request
+  }
 
   async run() {
     const { request, context } = this

@@ -1,21 +1,21 @@
-import { toApiError } from '../../controller/api-error.js'
+import { toApiError } from '../../controller/api-error.ts'
 import {
   clientQuotas,
   entityData,
   entityHashCode,
   type QuotaEntity,
   QuotaEntityType,
-} from '../../metadata/client-quota.js'
-import type { MetadataImage } from '../../metadata/image.js'
-import { type Handler, handler } from '../../network/handler.js'
-import { ErrorCode, KafkaError } from '../../protocol/errors.js'
-import { bucketsOfGrownMap, inHashOrder, javaHashCode } from '../../protocol/java/hash.js'
+} from '../../metadata/client-quota.ts'
+import type { MetadataImage } from '../../metadata/image.ts'
+import { type Handler, handler } from '../../network/handler.ts'
+import { ErrorCode, KafkaError } from '../../protocol/errors.ts'
+import { bucketsOfGrownMap, inHashOrder, javaHashCode } from '../../protocol/java/hash.ts'
 import {
   DescribeClientQuotasRequest,
   DescribeClientQuotasResponse,
-} from '../../protocol/schema/describe-client-quotas.js'
-import { AclOperation, type Authorizer } from '../../security/authorizer.js'
-import { requireClusterAccess } from '../cluster/cluster-alteration.js'
+} from '../../protocol/schema/describe-client-quotas.ts'
+import { AclOperation, type Authorizer } from '../../security/authorizer.ts'
+import { requireClusterAccess } from '../cluster/cluster-alteration.ts'
 
 const { USER, CLIENT_ID, IP } = QuotaEntityType
 const ENTITY_TYPES: readonly string[] = [USER, CLIENT_ID, IP]

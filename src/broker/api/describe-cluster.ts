@@ -1,8 +1,8 @@
-import type { MetadataImage } from '../../metadata/image.js'
-import type { Handler } from '../../network/handler.js'
-import type { Authorizer } from '../../security/authorizer.js'
-import { describeNodes, EndpointType } from '../cluster/cluster-description.js'
-import { controllerIdFor, nodeOf } from '../cluster/metadata-view.js'
+import type { MetadataImage } from '../../metadata/image.ts'
+import type { Handler } from '../../network/handler.ts'
+import type { Authorizer } from '../../security/authorizer.ts'
+import { describeNodes, EndpointType } from '../cluster/cluster-description.ts'
+import { controllerIdFor, nodeOf } from '../cluster/metadata-view.ts'
 
 export interface DescribeClusterServices {
   readonly metadata: MetadataImage

@@ -1,16 +1,16 @@
-import { toApiError } from '../../controller/api-error.js'
-import { ConfigResourceType, SAMSA_MARKER } from '../../metadata/config/resource.js'
-import type { MetadataImage } from '../../metadata/image.js'
-import { type Handler, handler, type RequestContext } from '../../network/handler.js'
-import { ErrorCode, errorText, KafkaError } from '../../protocol/errors.js'
+import { toApiError } from '../../controller/api-error.ts'
+import { ConfigResourceType, SAMSA_MARKER } from '../../metadata/config/resource.ts'
+import type { MetadataImage } from '../../metadata/image.ts'
+import { type Handler, handler, type RequestContext } from '../../network/handler.ts'
+import { ErrorCode, errorText, KafkaError } from '../../protocol/errors.ts'
 import {
   DescribeConfigsRequest,
   DescribeConfigsResponse,
-} from '../../protocol/schema/describe-configs.js'
-import { AclOperation, type Authorizer } from '../../security/authorizer.js'
-import { aclResourceOf } from '../config/config-alteration.js'
-import { ConfigDescription } from '../config/config-description.js'
-import type { DynamicBrokerConfig } from '../config/dynamic-broker-config.js'
+} from '../../protocol/schema/describe-configs.ts'
+import { AclOperation, type Authorizer } from '../../security/authorizer.ts'
+import { aclResourceOf } from '../config/config-alteration.ts'
+import { ConfigDescription } from '../config/config-description.ts'
+import type { DynamicBrokerConfig } from '../config/dynamic-broker-config.ts'
 
 export interface DescribeConfigsServices {
   readonly config: DynamicBrokerConfig

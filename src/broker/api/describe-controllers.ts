@@ -1,10 +1,10 @@
-import type { MetadataImage } from '../../metadata/image.js'
-import { recordVersions } from '../../metadata/record-versions.js'
-import type { Handler } from '../../network/handler.js'
-import { ErrorCode, KafkaError } from '../../protocol/errors.js'
-import { AclOperation, type Authorizer } from '../../security/authorizer.js'
-import { requireClusterOperation } from '../cluster/cluster-alteration.js'
-import { describeNodes, EndpointType } from '../cluster/cluster-description.js'
+import type { MetadataImage } from '../../metadata/image.ts'
+import { recordVersions } from '../../metadata/record-versions.ts'
+import type { Handler } from '../../network/handler.ts'
+import { ErrorCode, KafkaError } from '../../protocol/errors.ts'
+import { AclOperation, type Authorizer } from '../../security/authorizer.ts'
+import { requireClusterOperation } from '../cluster/cluster-alteration.ts'
+import { describeNodes, EndpointType } from '../cluster/cluster-description.ts'
 
 export interface DescribeControllersServices {
   readonly metadata: MetadataImage

@@ -1,15 +1,15 @@
-import type { MetadataImage } from '../../metadata/image.js'
-import { type Handler, handler, type RequestContext } from '../../network/handler.js'
-import { principalParts, principalText } from '../../network/principal.js'
-import { ErrorCode, KafkaError } from '../../protocol/errors.js'
+import type { MetadataImage } from '../../metadata/image.ts'
+import { type Handler, handler, type RequestContext } from '../../network/handler.ts'
+import { principalParts, principalText } from '../../network/principal.ts'
+import { ErrorCode, KafkaError } from '../../protocol/errors.ts'
 import {
   DescribeDelegationTokenRequest,
   DescribeDelegationTokenResponse,
-} from '../../protocol/schema/describe-delegation-token.js'
-import { AclOperation, type Authorizer, ResourceType } from '../../security/authorizer.js'
-import { type DelegationToken, tokenHmac } from '../../security/delegation-tokens.js'
-import type { DynamicBrokerConfig } from '../config/dynamic-broker-config.js'
-import { mayUseTokens, requesterParts } from '../token-access.js'
+} from '../../protocol/schema/describe-delegation-token.ts'
+import { AclOperation, type Authorizer, ResourceType } from '../../security/authorizer.ts'
+import { type DelegationToken, tokenHmac } from '../../security/delegation-tokens.ts'
+import type { DynamicBrokerConfig } from '../config/dynamic-broker-config.ts'
+import { mayUseTokens, requesterParts } from '../token-access.ts'
 
 export interface DescribeDelegationTokenServices {
   readonly config: DynamicBrokerConfig

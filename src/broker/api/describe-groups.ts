@@ -1,13 +1,13 @@
-import type { DescribedGroup, GroupCoordinator } from '../../coordinator/group/group-coordinator.js'
-import { describeError } from '../../coordinator/group/group-queries.js'
-import { type Handler, handler } from '../../network/handler.js'
-import { ErrorCode } from '../../protocol/errors.js'
+import type { DescribedGroup, GroupCoordinator } from '../../coordinator/group/group-coordinator.ts'
+import { describeError } from '../../coordinator/group/group-queries.ts'
+import { type Handler, handler } from '../../network/handler.ts'
+import { ErrorCode } from '../../protocol/errors.ts'
 import {
   DescribeGroupsRequest,
   DescribeGroupsResponse,
-} from '../../protocol/schema/describe-groups.js'
-import { AclOperation, type Authorizer, ResourceType } from '../../security/authorizer.js'
-import { authorizedOperations } from '../authorized-operations.js'
+} from '../../protocol/schema/describe-groups.ts'
+import { AclOperation, type Authorizer, ResourceType } from '../../security/authorizer.ts'
+import { authorizedOperations } from '../authorized-operations.ts'
 
 /** Describes the state and members of classic groups. */
 export const describeGroups = ({

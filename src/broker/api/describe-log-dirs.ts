@@ -1,22 +1,22 @@
-import type { Disk, DiskSpace } from '../../env/disk/disk.js'
-import type { Logger } from '../../env/logger.js'
-import type { MetadataImage } from '../../metadata/image.js'
-import { type Handler, handler } from '../../network/handler.js'
-import type { Input } from '../../protocol/codec/index.js'
-import { ErrorCode } from '../../protocol/errors.js'
+import type { Disk, DiskSpace } from '../../env/disk/disk.ts'
+import type { Logger } from '../../env/logger.ts'
+import type { MetadataImage } from '../../metadata/image.ts'
+import { type Handler, handler } from '../../network/handler.ts'
+import type { Input } from '../../protocol/codec/index.ts'
+import { ErrorCode } from '../../protocol/errors.ts'
 import {
   DescribeLogDirsRequest,
   DescribeLogDirsResponse,
-} from '../../protocol/schema/describe-log-dirs.js'
-import type { TopicPartition } from '../../protocol/topic-partition.js'
+} from '../../protocol/schema/describe-log-dirs.ts'
+import type { TopicPartition } from '../../protocol/topic-partition.ts'
 import {
   AclOperation,
   type Authorizer,
   CLUSTER_NAME,
   ResourceType,
-} from '../../security/authorizer.js'
-import type { LogManager } from '../../storage/directories/log-manager.js'
-import type { LogDirectory } from '../../storage/log/log.js'
+} from '../../security/authorizer.ts'
+import type { LogManager } from '../../storage/directories/log-manager.ts'
+import type { LogDirectory } from '../../storage/log/log.ts'
 
 const UNKNOWN_LAG = -1
 const UNKNOWN_SPACE: DiskSpace = { totalBytes: -1, usableBytes: -1 }

@@ -1,17 +1,17 @@
-import type { Disk } from '../../env/disk/disk.js'
-import { WorkBudget } from '../../env/time/scheduler.js'
-import type { MetadataImage } from '../../metadata/image.js'
-import { requireTopicName } from '../../metadata/topic-name.js'
-import { type Handler, handler, type RequestContext } from '../../network/handler.js'
-import type { Input } from '../../protocol/codec/index.js'
-import { ErrorCode, KafkaError } from '../../protocol/errors.js'
+import type { Disk } from '../../env/disk/disk.ts'
+import { WorkBudget } from '../../env/time/scheduler.ts'
+import type { MetadataImage } from '../../metadata/image.ts'
+import { requireTopicName } from '../../metadata/topic-name.ts'
+import { type Handler, handler, type RequestContext } from '../../network/handler.ts'
+import type { Input } from '../../protocol/codec/index.ts'
+import { ErrorCode, KafkaError } from '../../protocol/errors.ts'
 import {
   DescribeProducersRequest,
   DescribeProducersResponse,
-} from '../../protocol/schema/describe-producers.js'
-import { AclOperation, type Authorizer, ResourceType } from '../../security/authorizer.js'
-import { PARTITIONS_PER_SLICE } from '../partition.js'
-import type { ReplicaManager } from '../replica-manager.js'
+} from '../../protocol/schema/describe-producers.ts'
+import { AclOperation, type Authorizer, ResourceType } from '../../security/authorizer.ts'
+import { PARTITIONS_PER_SLICE } from '../partition.ts'
+import type { ReplicaManager } from '../replica-manager.ts'
 
 export interface DescribeProducersServices {
   readonly replicas: ReplicaManager

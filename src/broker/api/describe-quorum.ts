@@ -1,11 +1,11 @@
-import type { Handler } from '../../network/handler.js'
-import { describeQuorum as describeQuorumWith } from '../../raft/wire/describe-quorum.js'
-import { AclOperation, type Authorizer, type Subject } from '../../security/authorizer.js'
+import type { Handler } from '../../network/handler.ts'
+import { describeQuorum as describeQuorumWith } from '../../raft/wire/describe-quorum.ts'
+import { AclOperation, type Authorizer, type Subject } from '../../security/authorizer.ts'
 import {
   type ClusterAlterationServices,
   requireClusterAccess,
-} from '../cluster/cluster-alteration.js'
-import { forward } from '../cluster/forwarding.js'
+} from '../cluster/cluster-alteration.ts'
+import { forward } from '../cluster/forwarding.ts'
 
 /** Forwards DescribeQuorum to the leader of the metadata log. */
 export const describeQuorum = (services: ClusterAlterationServices): Handler =>

@@ -1,17 +1,17 @@
 import type {
   DescribedOffsets,
   OffsetsToDescribe,
-} from '../../coordinator/group/share/offset-descriptions.js'
-import { type Handler, handler } from '../../network/handler.js'
-import { ZERO_UUID } from '../../protocol/codec/index.js'
-import { ErrorCode, errorText } from '../../protocol/errors.js'
+} from '../../coordinator/group/share/offset-descriptions.ts'
+import { type Handler, handler } from '../../network/handler.ts'
+import { ZERO_UUID } from '../../protocol/codec/index.ts'
+import { ErrorCode, errorText } from '../../protocol/errors.ts'
 import {
   DescribeShareGroupOffsetsRequest,
   DescribeShareGroupOffsetsResponse,
-} from '../../protocol/schema/describe-share-group-offsets.js'
-import { AclOperation, type Purpose, ResourceType } from '../../security/authorizer.js'
-import { requireShareProtocol } from '../share/share-protocol.js'
-import type { ShareGroupServices } from './share-group-heartbeat.js'
+} from '../../protocol/schema/describe-share-group-offsets.ts'
+import { AclOperation, type Purpose, ResourceType } from '../../security/authorizer.ts'
+import { requireShareProtocol } from '../share/share-protocol.ts'
+import type { ShareGroupServices } from './share-group-heartbeat.ts'
 
 type Topic = NonNullable<OffsetsToDescribe['topics']>[number]
 

@@ -1,17 +1,17 @@
-import type { MetadataImage } from '../../metadata/image.js'
-import { isTopicName } from '../../metadata/topic-name.js'
-import { type Handler, handler, type RequestContext } from '../../network/handler.js'
-import { type Input, ZERO_UUID } from '../../protocol/codec/index.js'
-import { ErrorCode, KafkaError } from '../../protocol/errors.js'
+import type { MetadataImage } from '../../metadata/image.ts'
+import { isTopicName } from '../../metadata/topic-name.ts'
+import { type Handler, handler, type RequestContext } from '../../network/handler.ts'
+import { type Input, ZERO_UUID } from '../../protocol/codec/index.ts'
+import { ErrorCode, KafkaError } from '../../protocol/errors.ts'
 import {
   DescribeTopicPartitionsRequest,
   DescribeTopicPartitionsResponse,
-} from '../../protocol/schema/describe-topic-partitions.js'
-import { AclOperation, type Authorizer, ResourceType } from '../../security/authorizer.js'
-import { AUTHORIZED_OPERATIONS_OMITTED, authorizedOperations } from '../authorized-operations.js'
-import { describedPartition, reachableBrokers } from '../cluster/metadata-view.js'
-import type { DynamicBrokerConfig } from '../config/dynamic-broker-config.js'
-import { isInternalTopic } from '../internal-topic.js'
+} from '../../protocol/schema/describe-topic-partitions.ts'
+import { AclOperation, type Authorizer, ResourceType } from '../../security/authorizer.ts'
+import { AUTHORIZED_OPERATIONS_OMITTED, authorizedOperations } from '../authorized-operations.ts'
+import { describedPartition, reachableBrokers } from '../cluster/metadata-view.ts'
+import type { DynamicBrokerConfig } from '../config/dynamic-broker-config.ts'
+import { isInternalTopic } from '../internal-topic.ts'
 
 export interface DescribeTopicPartitionsServices {
   readonly metadata: MetadataImage
@@ -49,12 +49,18 @@ class Page {
   readonly #topics: TopicResponse[] = []
   readonly #brokers: ReturnType<typeof reachableBrokers>
   #remaining: number
+  private readonly services: DescribeTopicPartitionsServices
+  private readonly context: RequestContext
+  private readonly request: DescribeTopicPartitionsRequest
 
   constructor(
-    private readonly services: DescribeTopicPartitionsServices,
-    private readonly context: RequestContext,
-    private readonly request: DescribeTopicPartitionsRequest,
+    services: DescribeTopicPartitionsServices,
+    context: RequestContext,
+    request: DescribeTopicPartitionsRequest,
   ) {
+    this.services = services
+    this.context = context
+    this.request = request
     this.#brokers = reachableBrokers(services.metadata, context.listener)
     const limit = services.config.current.get('max.request.partition.size.limit')
     this.#remaining = Math.max(1, Math.min(limit, request.responsePartitionLimit))

@@ -1,17 +1,17 @@
-import type { TransactionCoordinator } from '../../coordinator/transaction/transaction-coordinator.js'
-import { describeTransactionError } from '../../coordinator/transaction/transaction-queries.js'
-import { type Handler, handler } from '../../network/handler.js'
-import { ErrorCode } from '../../protocol/errors.js'
+import type { TransactionCoordinator } from '../../coordinator/transaction/transaction-coordinator.ts'
+import { describeTransactionError } from '../../coordinator/transaction/transaction-queries.ts'
+import { type Handler, handler } from '../../network/handler.ts'
+import { ErrorCode } from '../../protocol/errors.ts'
 import {
   DescribeTransactionsRequest,
   DescribeTransactionsResponse,
-} from '../../protocol/schema/describe-transactions.js'
+} from '../../protocol/schema/describe-transactions.ts'
 import {
   AclOperation,
   type Authorizer,
   type Purpose,
   ResourceType,
-} from '../../security/authorizer.js'
+} from '../../security/authorizer.ts'
 
 export interface DescribeTransactionsServices {
   readonly authorizer: Authorizer

@@ -1,16 +1,16 @@
-import { toApiError } from '../../controller/api-error.js'
-import type { MetadataImage } from '../../metadata/image.js'
-import { scramKey } from '../../metadata/security-state.js'
-import { type Handler, handler } from '../../network/handler.js'
-import { ErrorCode } from '../../protocol/errors.js'
-import { bucketsOfGrownMap, inHashOrder, javaHashCode } from '../../protocol/java/hash.js'
+import { toApiError } from '../../controller/api-error.ts'
+import type { MetadataImage } from '../../metadata/image.ts'
+import { scramKey } from '../../metadata/security-state.ts'
+import { type Handler, handler } from '../../network/handler.ts'
+import { ErrorCode } from '../../protocol/errors.ts'
+import { bucketsOfGrownMap, inHashOrder, javaHashCode } from '../../protocol/java/hash.ts'
 import {
   DescribeUserScramCredentialsRequest,
   DescribeUserScramCredentialsResponse,
-} from '../../protocol/schema/describe-user-scram-credentials.js'
-import { AclOperation, type Authorizer } from '../../security/authorizer.js'
-import { ScramMechanism } from '../../security/sasl/scram/mechanism.js'
-import { requireClusterAccess } from '../cluster/cluster-alteration.js'
+} from '../../protocol/schema/describe-user-scram-credentials.ts'
+import { AclOperation, type Authorizer } from '../../security/authorizer.ts'
+import { ScramMechanism } from '../../security/sasl/scram/mechanism.ts'
+import { requireClusterAccess } from '../cluster/cluster-alteration.ts'
 
 type Result = DescribeUserScramCredentialsResponse['results'][number]
 

@@ -1,8 +1,8 @@
-import { toApiError } from '../../controller/api-error.js'
-import { type Handler, handler } from '../../network/handler.js'
-import { ErrorCode } from '../../protocol/errors.js'
-import { ElectLeadersRequest, ElectLeadersResponse } from '../../protocol/schema/elect-leaders.js'
-import { alterCluster, type ClusterAlterationServices } from '../cluster/cluster-alteration.js'
+import { toApiError } from '../../controller/api-error.ts'
+import { type Handler, handler } from '../../network/handler.ts'
+import { ErrorCode } from '../../protocol/errors.ts'
+import { ElectLeadersRequest, ElectLeadersResponse } from '../../protocol/schema/elect-leaders.ts'
+import { alterCluster, type ClusterAlterationServices } from '../cluster/cluster-alteration.ts'
 
 /**
  * Triggers leader elections (Kafka's `ControllerApis.handleElectLeaders`, KIP-460). Version 0

@@ -1,8 +1,8 @@
-import type { TransactionCoordinator } from '../../coordinator/transaction/transaction-coordinator.js'
-import { type Handler, handler } from '../../network/handler.js'
-import { EndTxnRequest, EndTxnResponse } from '../../protocol/schema/end-txn.js'
-import { AclOperation, type Authorizer } from '../../security/authorizer.js'
-import { requireTransactionalId } from '../transactions/transaction-access.js'
+import type { TransactionCoordinator } from '../../coordinator/transaction/transaction-coordinator.ts'
+import { type Handler, handler } from '../../network/handler.ts'
+import { EndTxnRequest, EndTxnResponse } from '../../protocol/schema/end-txn.ts'
+import { AclOperation, type Authorizer } from '../../security/authorizer.ts'
+import { requireTransactionalId } from '../transactions/transaction-access.ts'
 
 export interface EndTxnServices {
   readonly authorizer: Authorizer

@@ -1,52 +1,52 @@
-import type { Disk } from '../../env/disk/disk.js'
-import type { Logger } from '../../env/logger.js'
-import type { Executor } from '../../env/threads/executor.js'
-import type { Clocks } from '../../env/time/clock.js'
-import { yieldToEventLoop } from '../../env/time/scheduler.js'
-import type { MetadataImage } from '../../metadata/image.js'
+import type { Disk } from '../../env/disk/disk.ts'
+import type { Logger } from '../../env/logger.ts'
+import type { Executor } from '../../env/threads/executor.ts'
+import type { Clocks } from '../../env/time/clock.ts'
+import { yieldToEventLoop } from '../../env/time/scheduler.ts'
+import type { MetadataImage } from '../../metadata/image.ts'
 import {
   type Handler,
   type HandlerResponse,
   handler,
   PooledResponse,
   type RequestContext,
-} from '../../network/handler.js'
-import { SIZE_BYTES } from '../../protocol/big-endian.js'
-import { encodedSize } from '../../protocol/codec/index.js'
-import { ErrorCode, KafkaError } from '../../protocol/errors.js'
-import { fetchingReplica } from '../../protocol/fetch-replica.js'
-import { CompressionType } from '../../protocol/records/batch.js'
-import { FetchRequest, FetchResponse } from '../../protocol/schema/fetch.js'
+} from '../../network/handler.ts'
+import { SIZE_BYTES } from '../../protocol/big-endian.ts'
+import { encodedSize } from '../../protocol/codec/index.ts'
+import { ErrorCode, KafkaError } from '../../protocol/errors.ts'
+import { fetchingReplica } from '../../protocol/fetch-replica.ts'
+import { CompressionType } from '../../protocol/records/batch.ts'
+import { FetchRequest, FetchResponse } from '../../protocol/schema/fetch.ts'
 import {
   AclOperation,
   type Authorizer,
   CLUSTER_NAME,
   ResourceType,
-} from '../../security/authorizer.js'
-import { isPromise } from '../../util/is-promise.js'
-import type { DynamicBrokerConfig } from '../config/dynamic-broker-config.js'
-import { CurrentLeaders } from '../current-leader.js'
-import { DelayedFetch } from '../fetch/delayed-fetch.js'
-import { downConvert } from '../fetch/down-conversion.js'
-import { type FetchContext, fetchContext } from '../fetch/fetch-context.js'
-import { FetchMemory } from '../fetch/fetch-memory.js'
+} from '../../security/authorizer.ts'
+import { isPromise } from '../../util/is-promise.ts'
+import type { DynamicBrokerConfig } from '../config/dynamic-broker-config.ts'
+import { CurrentLeaders } from '../current-leader.ts'
+import { DelayedFetch } from '../fetch/delayed-fetch.ts'
+import { downConvert } from '../fetch/down-conversion.ts'
+import { type FetchContext, fetchContext } from '../fetch/fetch-context.ts'
+import { FetchMemory } from '../fetch/fetch-memory.ts'
 import {
   type FetchedPartition,
   type FetchPartition,
   type FetchResponseData,
   failedPartition,
   toTopicResponses,
-} from '../fetch/fetch-partition.js'
-import { type FetchedData, FetchReader } from '../fetch/fetch-reader.js'
-import { type FetchSessionCache, NO_SESSION_ID } from '../fetch/fetch-session-cache.js'
-import { IdleFetches } from '../fetch/idle-fetches.js'
-import type { ReadConditions } from '../fetch/idle-partitions.js'
-import type { FetchIsolation } from '../partition.js'
-import type { ReplicaManager } from '../replica-manager.js'
-import { LeaderThrottle } from '../replication/leader-throttle.js'
-import type { Follower } from '../replication/leadership.js'
-import { NearestReplica, RACK_AWARE_SELECTOR } from '../replication/nearest-replica.js'
-import { type ReplicationQuota, replicationQuota } from '../replication/replication-quota.js'
+} from '../fetch/fetch-partition.ts'
+import { type FetchedData, FetchReader } from '../fetch/fetch-reader.ts'
+import { type FetchSessionCache, NO_SESSION_ID } from '../fetch/fetch-session-cache.ts'
+import { IdleFetches } from '../fetch/idle-fetches.ts'
+import type { ReadConditions } from '../fetch/idle-partitions.ts'
+import type { FetchIsolation } from '../partition.ts'
+import type { ReplicaManager } from '../replica-manager.ts'
+import { LeaderThrottle } from '../replication/leader-throttle.ts'
+import type { Follower } from '../replication/leadership.ts'
+import { NearestReplica, RACK_AWARE_SELECTOR } from '../replication/nearest-replica.ts'
+import { type ReplicationQuota, replicationQuota } from '../replication/replication-quota.ts'
 
 const ISOLATION_LEVELS: readonly number[] = [0, 1]
 const READ_COMMITTED = 1
@@ -121,12 +121,14 @@ class Fetch {
   readonly #maxBytes: number
   readonly #readable: FetchPartition[] = []
   readonly #refused: FetchedPartition[] = []
+  private readonly services: FetchResources
+  private readonly requestContext: RequestContext
+  private readonly request: FetchRequest
 
-  constructor(
-    private readonly services: FetchResources,
-    private readonly requestContext: RequestContext,
-    private readonly request: FetchRequest,
-  ) {
+  constructor(services: FetchResources, requestContext: RequestContext, request: FetchRequest) {
+    this.services = services
+    this.requestContext = requestContext
+    this.request = request
     const { replicaState, maxBytes } = request
     const id = fetchingReplica(request)
     this.#follower = id >= 0 ? { id, brokerEpoch: replicaState.replicaEpoch } : undefined

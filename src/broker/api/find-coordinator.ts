@@ -1,28 +1,28 @@
-import { toApiError } from '../../controller/api-error.js'
-import type { GroupCoordinator } from '../../coordinator/group/group-coordinator.js'
-import { OFFSETS_TOPIC } from '../../coordinator/group/offsets-topic.js'
-import type { ShareCoordinator } from '../../coordinator/share/share-coordinator.js'
-import { SHARE_STATE_TOPIC } from '../../coordinator/share/share-coordinator-config.js'
-import { parseCoordinatorKey } from '../../coordinator/share/share-partition-key.js'
-import { TRANSACTION_STATE_TOPIC } from '../../coordinator/transaction/transaction-config.js'
-import type { TransactionCoordinator } from '../../coordinator/transaction/transaction-coordinator.js'
-import { type Clocks, pause } from '../../env/time/clock.js'
-import type { MetadataImage } from '../../metadata/image.js'
-import { type Handler, handler, type Peer, type RequestContext } from '../../network/handler.js'
-import { ErrorCode, errorText, KafkaError } from '../../protocol/errors.js'
+import { toApiError } from '../../controller/api-error.ts'
+import type { GroupCoordinator } from '../../coordinator/group/group-coordinator.ts'
+import { OFFSETS_TOPIC } from '../../coordinator/group/offsets-topic.ts'
+import type { ShareCoordinator } from '../../coordinator/share/share-coordinator.ts'
+import { SHARE_STATE_TOPIC } from '../../coordinator/share/share-coordinator-config.ts'
+import { parseCoordinatorKey } from '../../coordinator/share/share-partition-key.ts'
+import { TRANSACTION_STATE_TOPIC } from '../../coordinator/transaction/transaction-config.ts'
+import type { TransactionCoordinator } from '../../coordinator/transaction/transaction-coordinator.ts'
+import { type Clocks, pause } from '../../env/time/clock.ts'
+import type { MetadataImage } from '../../metadata/image.ts'
+import { type Handler, handler, type Peer, type RequestContext } from '../../network/handler.ts'
+import { ErrorCode, errorText, KafkaError } from '../../protocol/errors.ts'
 import {
   FindCoordinatorRequest,
   FindCoordinatorResponse,
-} from '../../protocol/schema/find-coordinator.js'
-import { AclOperation, type Authorizer } from '../../security/authorizer.js'
+} from '../../protocol/schema/find-coordinator.ts'
+import { AclOperation, type Authorizer } from '../../security/authorizer.ts'
 import {
   AutoTopicCreation,
   type AutoTopicCreationServices,
-} from '../cluster/auto-topic-creation.js'
-import { requireBroker } from '../cluster/cluster-alteration.js'
-import { aliveNodeOf } from '../cluster/metadata-view.js'
-import { requireGroup } from '../groups/group-access.js'
-import { requireTransactionalId } from '../transactions/transaction-access.js'
+} from '../cluster/auto-topic-creation.ts'
+import { requireBroker } from '../cluster/cluster-alteration.ts'
+import { aliveNodeOf } from '../cluster/metadata-view.ts'
+import { requireGroup } from '../groups/group-access.ts'
+import { requireTransactionalId } from '../transactions/transaction-access.ts'
 
 /** First version that looks up several keys at once (KIP-699). */
 const VERSION_WITH_BATCHES = 4
@@ -105,11 +105,19 @@ export const findCoordinator = (services: FindCoordinatorServices): Handler => {
 }
 
 class CoordinatorSearch {
+  private readonly services: FindCoordinatorServices
+  private readonly creation: AutoTopicCreation
+  private readonly context: RequestContext
+
   constructor(
-    private readonly services: FindCoordinatorServices,
-    private readonly creation: AutoTopicCreation,
-    private readonly context: RequestContext,
-  ) {}
+    services: FindCoordinatorServices,
+    creation: AutoTopicCreation,
+    context: RequestContext,
+  ) {
+    this.services = services
+    this.creation = creation
+    this.context = context
+  }
 
   async find(keyType: number, key: string): Promise<CoordinatorResult> {
     try {

@@ -1,10 +1,10 @@
-import { type Handler, handler } from '../../network/handler.js'
-import { ZERO_UUID } from '../../protocol/codec/field.js'
+import { type Handler, handler } from '../../network/handler.ts'
+import { ZERO_UUID } from '../../protocol/codec/field.ts'
 import {
   GetTelemetrySubscriptionsRequest,
   GetTelemetrySubscriptionsResponse,
-} from '../../protocol/schema/get-telemetry-subscriptions.js'
-import type { ClientTelemetry } from '../telemetry/client-telemetry.js'
+} from '../../protocol/schema/get-telemetry-subscriptions.ts'
+import type { ClientTelemetry } from '../telemetry/client-telemetry.ts'
 
 /** Returns the metrics that a client should push (KIP-714). */
 export const getTelemetrySubscriptions = ({

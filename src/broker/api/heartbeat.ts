@@ -1,8 +1,8 @@
-import type { GroupCoordinator } from '../../coordinator/group/group-coordinator.js'
-import { type Handler, handler } from '../../network/handler.js'
-import { HeartbeatRequest, HeartbeatResponse } from '../../protocol/schema/heartbeat.js'
-import { AclOperation, type Authorizer } from '../../security/authorizer.js'
-import { requireGroup } from '../groups/group-access.js'
+import type { GroupCoordinator } from '../../coordinator/group/group-coordinator.ts'
+import { type Handler, handler } from '../../network/handler.ts'
+import { HeartbeatRequest, HeartbeatResponse } from '../../protocol/schema/heartbeat.ts'
+import { AclOperation, type Authorizer } from '../../security/authorizer.ts'
+import { requireGroup } from '../groups/group-access.ts'
 
 /** Keeps a member's session alive and reports whether its group is rebalancing. */
 export const heartbeat = ({

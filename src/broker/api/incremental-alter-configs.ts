@@ -1,15 +1,15 @@
-import { toApiError } from '../../controller/api-error.js'
-import { LOG4J_LEVELS } from '../../env/logger.js'
-import { javaSplit } from '../../metadata/config/java-text.js'
-import { subtractEntries } from '../../metadata/config/parse.js'
-import { ConfigResourceType } from '../../metadata/config/resource.js'
-import { type Handler, handler, type RequestContext } from '../../network/handler.js'
-import { ErrorCode, KafkaError } from '../../protocol/errors.js'
+import { toApiError } from '../../controller/api-error.ts'
+import { LOG4J_LEVELS } from '../../env/logger.ts'
+import { javaSplit } from '../../metadata/config/java-text.ts'
+import { subtractEntries } from '../../metadata/config/parse.ts'
+import { ConfigResourceType } from '../../metadata/config/resource.ts'
+import { type Handler, handler, type RequestContext } from '../../network/handler.ts'
+import { ErrorCode, KafkaError } from '../../protocol/errors.ts'
 import {
   IncrementalAlterConfigsRequest,
   IncrementalAlterConfigsResponse,
-} from '../../protocol/schema/incremental-alter-configs.js'
-import { forward } from '../cluster/forwarding.js'
+} from '../../protocol/schema/incremental-alter-configs.ts'
+import { forward } from '../cluster/forwarding.ts'
 import {
   alterConfigsOf,
   type ConfigAlterationServices,
@@ -18,12 +18,12 @@ import {
   requireStoredType,
   requireThisNode,
   requireValues,
-} from '../config/config-alteration.js'
+} from '../config/config-alteration.ts'
 import {
   type DynamicBrokerConfig,
   defaultText,
   isListConfig,
-} from '../config/dynamic-broker-config.js'
+} from '../config/dynamic-broker-config.ts'
 
 /** Kafka's `AlterConfigOp.OpType`. */
 const Operation = { SET: 0, DELETE: 1, APPEND: 2, SUBTRACT: 3 } as const

@@ -1,17 +1,17 @@
-import type { TransactionCoordinator } from '../../coordinator/transaction/transaction-coordinator.js'
-import { type Handler, handler, type RequestContext } from '../../network/handler.js'
-import { ErrorCode, KafkaError } from '../../protocol/errors.js'
+import type { TransactionCoordinator } from '../../coordinator/transaction/transaction-coordinator.ts'
+import { type Handler, handler, type RequestContext } from '../../network/handler.ts'
+import { ErrorCode, KafkaError } from '../../protocol/errors.ts'
 import {
   InitProducerIdRequest,
   InitProducerIdResponse,
-} from '../../protocol/schema/init-producer-id.js'
+} from '../../protocol/schema/init-producer-id.ts'
 import {
   AclOperation,
   type Authorizer,
   CLUSTER_NAME,
   ResourceType,
-} from '../../security/authorizer.js'
-import { requireTransactionalId } from '../transactions/transaction-access.js'
+} from '../../security/authorizer.ts'
+import { requireTransactionalId } from '../transactions/transaction-access.ts'
 
 const NO_PRODUCER_ID = -1
 const NO_PRODUCER_EPOCH = -1

@@ -1,10 +1,10 @@
-import { type Handler, handler } from '../../network/handler.js'
+import { type Handler, handler } from '../../network/handler.ts'
 import {
   InitializeShareGroupStateRequest,
   InitializeShareGroupStateResponse,
-} from '../../protocol/schema/initialize-share-group-state.js'
-import { requiringClusterAction } from '../cluster/cluster-alteration.js'
-import { errorForEachPartition, type ShareStateServices } from '../share/share-state-requests.js'
+} from '../../protocol/schema/initialize-share-group-state.ts'
+import { requiringClusterAction } from '../cluster/cluster-alteration.ts'
+import { errorForEachPartition, type ShareStateServices } from '../share/share-state-requests.ts'
 
 /** Initializes or resets a share group's state for the given partitions (KIP-932). */
 export const initializeShareGroupState = ({

@@ -1,11 +1,11 @@
-import { type JoinResponse, joinError } from '../../coordinator/group/classic/responses.js'
-import type { GroupCoordinator } from '../../coordinator/group/group-coordinator.js'
-import { addRejection, type Handler, handler, type RequestContext } from '../../network/handler.js'
-import { ErrorCode } from '../../protocol/errors.js'
-import { RejectionError } from '../../protocol/rejection.js'
-import { JoinGroupRequest, JoinGroupResponse } from '../../protocol/schema/join-group.js'
-import { AclOperation, type Authorizer, ResourceType } from '../../security/authorizer.js'
-import { requireGroup } from '../groups/group-access.js'
+import { type JoinResponse, joinError } from '../../coordinator/group/classic/responses.ts'
+import type { GroupCoordinator } from '../../coordinator/group/group-coordinator.ts'
+import { addRejection, type Handler, handler, type RequestContext } from '../../network/handler.ts'
+import { ErrorCode } from '../../protocol/errors.ts'
+import { RejectionError } from '../../protocol/rejection.ts'
+import { JoinGroupRequest, JoinGroupResponse } from '../../protocol/schema/join-group.ts'
+import { AclOperation, type Authorizer, ResourceType } from '../../security/authorizer.ts'
+import { requireGroup } from '../groups/group-access.ts'
 
 /** First version whose response may have a null protocol name. */
 const VERSION_WITH_NULL_PROTOCOL = 7

@@ -1,9 +1,9 @@
-import type { GroupCoordinator } from '../../coordinator/group/group-coordinator.js'
-import { type Handler, handler } from '../../network/handler.js'
-import { ErrorCode } from '../../protocol/errors.js'
-import { LeaveGroupRequest, LeaveGroupResponse } from '../../protocol/schema/leave-group.js'
-import { AclOperation, type Authorizer } from '../../security/authorizer.js'
-import { requireGroup } from '../groups/group-access.js'
+import type { GroupCoordinator } from '../../coordinator/group/group-coordinator.ts'
+import { type Handler, handler } from '../../network/handler.ts'
+import { ErrorCode } from '../../protocol/errors.ts'
+import { LeaveGroupRequest, LeaveGroupResponse } from '../../protocol/schema/leave-group.ts'
+import { AclOperation, type Authorizer } from '../../security/authorizer.ts'
+import { requireGroup } from '../groups/group-access.ts'
 
 /** First version in which several members can leave at once (KIP-345). */
 const VERSION_WITH_MEMBERS = 3

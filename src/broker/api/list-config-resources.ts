@@ -1,17 +1,17 @@
-import { ConfigResourceType } from '../../metadata/config/resource.js'
-import type { MetadataImage } from '../../metadata/image.js'
-import { type Handler, handler } from '../../network/handler.js'
-import { ErrorCode, KafkaError } from '../../protocol/errors.js'
+import { ConfigResourceType } from '../../metadata/config/resource.ts'
+import type { MetadataImage } from '../../metadata/image.ts'
+import { type Handler, handler } from '../../network/handler.ts'
+import { ErrorCode, KafkaError } from '../../protocol/errors.ts'
 import {
   ListConfigResourcesRequest,
   ListConfigResourcesResponse,
-} from '../../protocol/schema/list-config-resources.js'
+} from '../../protocol/schema/list-config-resources.ts'
 import {
   AclOperation,
   type Authorizer,
   CLUSTER_NAME,
   ResourceType,
-} from '../../security/authorizer.js'
+} from '../../security/authorizer.ts'
 
 /** This version lists only client metrics subscriptions (KIP-1142). */
 const VERSION_OF_CLIENT_METRICS = 0

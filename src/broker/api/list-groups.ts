@@ -1,12 +1,12 @@
-import type { GroupCoordinator } from '../../coordinator/group/group-coordinator.js'
-import { type Handler, handler } from '../../network/handler.js'
-import { ListGroupsRequest, ListGroupsResponse } from '../../protocol/schema/list-groups.js'
+import type { GroupCoordinator } from '../../coordinator/group/group-coordinator.ts'
+import { type Handler, handler } from '../../network/handler.ts'
+import { ListGroupsRequest, ListGroupsResponse } from '../../protocol/schema/list-groups.ts'
 import {
   AclOperation,
   type Authorizer,
   CLUSTER_NAME,
   ResourceType,
-} from '../../security/authorizer.js'
+} from '../../security/authorizer.ts'
 
 /** Lists the groups that this broker coordinates. */
 export const listGroups = ({

@@ -1,21 +1,21 @@
-import type { Disk } from '../../env/disk/disk.js'
-import type { Logger } from '../../env/logger.js'
-import type { Clocks } from '../../env/time/clock.js'
-import { WorkBudget } from '../../env/time/scheduler.js'
-import { type Handler, handler, type RequestContext } from '../../network/handler.js'
-import { asKafkaError } from '../../network/unexpected-error.js'
-import type { Input } from '../../protocol/codec/index.js'
-import { ErrorCode, KafkaError } from '../../protocol/errors.js'
-import { ListOffsetsRequest, ListOffsetsResponse } from '../../protocol/schema/list-offsets.js'
-import { AclOperation, type Authorizer, ResourceType } from '../../security/authorizer.js'
+import type { Disk } from '../../env/disk/disk.ts'
+import type { Logger } from '../../env/logger.ts'
+import type { Clocks } from '../../env/time/clock.ts'
+import { WorkBudget } from '../../env/time/scheduler.ts'
+import { type Handler, handler, type RequestContext } from '../../network/handler.ts'
+import { asKafkaError } from '../../network/unexpected-error.ts'
+import type { Input } from '../../protocol/codec/index.ts'
+import { ErrorCode, KafkaError } from '../../protocol/errors.ts'
+import { ListOffsetsRequest, ListOffsetsResponse } from '../../protocol/schema/list-offsets.ts'
+import { AclOperation, type Authorizer, ResourceType } from '../../security/authorizer.ts'
 import {
   type FoundOffset,
   findOffset,
   findSegmentOffsets,
   OffsetLookup,
-} from '../fetch/offset-lookup.js'
-import { PARTITIONS_PER_SLICE } from '../partition.js'
-import type { ReplicaManager } from '../replica-manager.js'
+} from '../fetch/offset-lookup.ts'
+import { PARTITIONS_PER_SLICE } from '../partition.ts'
+import type { ReplicaManager } from '../replica-manager.ts'
 
 const CONSUMER_REPLICA_ID = -1
 /** Replica id that queries the local replica, even if it is not the leader. */
@@ -61,12 +61,14 @@ function failed(partitionIndex: number, errorCode: ErrorCode): PartitionResponse
 
 class ListOffsets {
   readonly #occurrences: Occurrences
+  private readonly services: ListOffsetsServices
+  private readonly context: RequestContext
+  private readonly request: ListOffsetsRequest
 
-  constructor(
-    private readonly services: ListOffsetsServices,
-    private readonly context: RequestContext,
-    private readonly request: ListOffsetsRequest,
-  ) {
+  constructor(services: ListOffsetsServices, context: RequestContext, request: ListOffsetsRequest) {
+    this.services = services
+    this.context = context
+    this.request = request
     this.#occurrences = countOccurrences(request)
   }
 

@@ -1,15 +1,15 @@
-import { toApiError } from '../../controller/api-error.js'
-import { type Handler, handler } from '../../network/handler.js'
+import { toApiError } from '../../controller/api-error.ts'
+import { type Handler, handler } from '../../network/handler.ts'
 import {
   ListPartitionReassignmentsRequest,
   ListPartitionReassignmentsResponse,
-} from '../../protocol/schema/list-partition-reassignments.js'
-import { AclOperation } from '../../security/authorizer.js'
+} from '../../protocol/schema/list-partition-reassignments.ts'
+import { AclOperation } from '../../security/authorizer.ts'
 import {
   type ClusterAlterationServices,
   requireClusterOperation,
-} from '../cluster/cluster-alteration.js'
-import { forward } from '../cluster/forwarding.js'
+} from '../cluster/cluster-alteration.ts'
+import { forward } from '../cluster/forwarding.ts'
 
 /**
  * Lists the ongoing reassignments from the controller (Kafka's

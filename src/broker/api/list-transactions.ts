@@ -1,10 +1,10 @@
-import type { TransactionCoordinator } from '../../coordinator/transaction/transaction-coordinator.js'
-import { type Handler, handler } from '../../network/handler.js'
+import type { TransactionCoordinator } from '../../coordinator/transaction/transaction-coordinator.ts'
+import { type Handler, handler } from '../../network/handler.ts'
 import {
   ListTransactionsRequest,
   ListTransactionsResponse,
-} from '../../protocol/schema/list-transactions.js'
-import { AclOperation, type Authorizer, ResourceType } from '../../security/authorizer.js'
+} from '../../protocol/schema/list-transactions.ts'
+import { AclOperation, type Authorizer, ResourceType } from '../../security/authorizer.ts'
 
 export interface ListTransactionsServices {
   readonly authorizer: Authorizer

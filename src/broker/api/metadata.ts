@@ -1,29 +1,29 @@
-import type { MetadataImage } from '../../metadata/image.js'
-import { isTopicName } from '../../metadata/topic-name.js'
-import { type Handler, handler, type RequestContext } from '../../network/handler.js'
-import { ZERO_UUID } from '../../protocol/codec/index.js'
-import { ErrorCode, KafkaError } from '../../protocol/errors.js'
-import { MetadataRequest, MetadataResponse } from '../../protocol/schema/metadata.js'
+import type { MetadataImage } from '../../metadata/image.ts'
+import { isTopicName } from '../../metadata/topic-name.ts'
+import { type Handler, handler, type RequestContext } from '../../network/handler.ts'
+import { ZERO_UUID } from '../../protocol/codec/index.ts'
+import { ErrorCode, KafkaError } from '../../protocol/errors.ts'
+import { MetadataRequest, MetadataResponse } from '../../protocol/schema/metadata.ts'
 import {
   AclOperation,
   type Authorizer,
   CLUSTER_NAME,
   isAllowedOnTopicOrCluster,
   ResourceType,
-} from '../../security/authorizer.js'
-import { AUTHORIZED_OPERATIONS_OMITTED, authorizedOperations } from '../authorized-operations.js'
+} from '../../security/authorizer.ts'
+import { AUTHORIZED_OPERATIONS_OMITTED, authorizedOperations } from '../authorized-operations.ts'
 import {
   AutoTopicCreation,
   type AutoTopicCreationServices,
-} from '../cluster/auto-topic-creation.js'
-import type { DeletedTopics } from '../cluster/deleted-topics.js'
+} from '../cluster/auto-topic-creation.ts'
+import type { DeletedTopics } from '../cluster/deleted-topics.ts'
 import {
   aliveNodes,
   controllerIdFor,
   type TopicMetadata,
   TopicView,
-} from '../cluster/metadata-view.js'
-import { isInternalTopic } from '../internal-topic.js'
+} from '../cluster/metadata-view.ts'
+import { isInternalTopic } from '../internal-topic.ts'
 
 /** In this version, an empty topic list means all topics. */
 const VERSION_WITHOUT_NULL = 0
@@ -72,12 +72,14 @@ function failed(errorCode: ErrorCode, name: string | null, topicId = ZERO_UUID):
 class MetadataQuery {
   readonly #image: MetadataImage
   readonly #all: boolean
+  private readonly services: MetadataServices
+  private readonly context: RequestContext
+  private readonly request: MetadataRequest
 
-  constructor(
-    private readonly services: MetadataServices,
-    private readonly context: RequestContext,
-    private readonly request: MetadataRequest,
-  ) {
+  constructor(services: MetadataServices, context: RequestContext, request: MetadataRequest) {
+    this.services = services
+    this.context = context
+    this.request = request
     const { topics } = request
     this.#image = services.metadata
     this.#all =

@@ -1,11 +1,11 @@
-import type { GroupCoordinator } from '../../coordinator/group/group-coordinator.js'
-import { offsetCommitError } from '../../coordinator/group/offsets/responses.js'
-import type { MetadataImage } from '../../metadata/image.js'
-import { type Handler, handler } from '../../network/handler.js'
-import { OffsetCommitRequest, OffsetCommitResponse } from '../../protocol/schema/offset-commit.js'
-import { AclOperation, type Authorizer } from '../../security/authorizer.js'
-import { requireGroup } from '../groups/group-access.js'
-import { GroupTopics, TopicResults } from '../groups/group-topics.js'
+import type { GroupCoordinator } from '../../coordinator/group/group-coordinator.ts'
+import { offsetCommitError } from '../../coordinator/group/offsets/responses.ts'
+import type { MetadataImage } from '../../metadata/image.ts'
+import { type Handler, handler } from '../../network/handler.ts'
+import { OffsetCommitRequest, OffsetCommitResponse } from '../../protocol/schema/offset-commit.ts'
+import { AclOperation, type Authorizer } from '../../security/authorizer.ts'
+import { requireGroup } from '../groups/group-access.ts'
+import { GroupTopics, TopicResults } from '../groups/group-topics.ts'
 
 /** First version that identifies topics by id (KIP-848). */
 const VERSION_WITH_TOPIC_IDS = 10

@@ -1,12 +1,12 @@
-import type { GroupCoordinator } from '../../coordinator/group/group-coordinator.js'
-import type { MetadataImage } from '../../metadata/image.js'
-import { type Handler, handler } from '../../network/handler.js'
-import { ZERO_UUID } from '../../protocol/codec/index.js'
-import { ErrorCode } from '../../protocol/errors.js'
-import { OffsetDeleteRequest, OffsetDeleteResponse } from '../../protocol/schema/offset-delete.js'
-import { AclOperation, type Authorizer } from '../../security/authorizer.js'
-import { requireGroup } from '../groups/group-access.js'
-import { GroupTopics, TopicResults } from '../groups/group-topics.js'
+import type { GroupCoordinator } from '../../coordinator/group/group-coordinator.ts'
+import type { MetadataImage } from '../../metadata/image.ts'
+import { type Handler, handler } from '../../network/handler.ts'
+import { ZERO_UUID } from '../../protocol/codec/index.ts'
+import { ErrorCode } from '../../protocol/errors.ts'
+import { OffsetDeleteRequest, OffsetDeleteResponse } from '../../protocol/schema/offset-delete.ts'
+import { AclOperation, type Authorizer } from '../../security/authorizer.ts'
+import { requireGroup } from '../groups/group-access.ts'
+import { GroupTopics, TopicResults } from '../groups/group-topics.ts'
 
 export interface OffsetDeleteServices {
   readonly groups: GroupCoordinator

@@ -2,15 +2,15 @@ import type {
   GroupCoordinator,
   OffsetFetchGroup,
   OffsetFetchGroupResult,
-} from '../../coordinator/group/group-coordinator.js'
-import { NO_OFFSET, partitionWithoutOffset } from '../../coordinator/group/offsets/responses.js'
-import type { MetadataImage } from '../../metadata/image.js'
-import { type Handler, handler, type RequestContext } from '../../network/handler.js'
-import { ZERO_UUID } from '../../protocol/codec/index.js'
-import { ErrorCode, type KafkaError } from '../../protocol/errors.js'
-import { OffsetFetchRequest, OffsetFetchResponse } from '../../protocol/schema/offset-fetch.js'
-import { AclOperation, type Authorizer, ResourceType } from '../../security/authorizer.js'
-import { GroupTopics } from '../groups/group-topics.js'
+} from '../../coordinator/group/group-coordinator.ts'
+import { NO_OFFSET, partitionWithoutOffset } from '../../coordinator/group/offsets/responses.ts'
+import type { MetadataImage } from '../../metadata/image.ts'
+import { type Handler, handler, type RequestContext } from '../../network/handler.ts'
+import { ZERO_UUID } from '../../protocol/codec/index.ts'
+import { ErrorCode, type KafkaError } from '../../protocol/errors.ts'
+import { OffsetFetchRequest, OffsetFetchResponse } from '../../protocol/schema/offset-fetch.ts'
+import { AclOperation, type Authorizer, ResourceType } from '../../security/authorizer.ts'
+import { GroupTopics } from '../groups/group-topics.ts'
 
 /** First version with a group-level error code. */
 const VERSION_WITH_ERROR = 2
@@ -51,12 +51,14 @@ export const offsetFetch = (services: OffsetFetchServices): Handler =>
 class OffsetQuery {
   readonly #topics: GroupTopics
   readonly #byId: boolean
+  private readonly services: OffsetFetchServices
+  private readonly context: RequestContext
+  private readonly requireStable: boolean
 
-  constructor(
-    private readonly services: OffsetFetchServices,
-    private readonly context: RequestContext,
-    private readonly requireStable: boolean,
-  ) {
+  constructor(services: OffsetFetchServices, context: RequestContext, requireStable: boolean) {
+    this.services = services
+    this.context = context
+    this.requireStable = requireStable
     this.#byId = context.apiVersion >= VERSION_WITH_TOPIC_IDS
     const { metadata, authorizer } = services
     this.#topics = new GroupTopics(metadata, authorizer, context, this.#byId)

@@ -1,19 +1,19 @@
-import type { Disk } from '../../env/disk/disk.js'
-import { WorkBudget } from '../../env/time/scheduler.js'
-import { type Handler, handler, type RequestContext } from '../../network/handler.js'
-import type { Input } from '../../protocol/codec/index.js'
-import { ErrorCode, KafkaError } from '../../protocol/errors.js'
+import type { Disk } from '../../env/disk/disk.ts'
+import { WorkBudget } from '../../env/time/scheduler.ts'
+import { type Handler, handler, type RequestContext } from '../../network/handler.ts'
+import type { Input } from '../../protocol/codec/index.ts'
+import { ErrorCode, KafkaError } from '../../protocol/errors.ts'
 import {
   OffsetForLeaderEpochRequest,
   OffsetForLeaderEpochResponse,
-} from '../../protocol/schema/offset-for-leader-epoch.js'
+} from '../../protocol/schema/offset-for-leader-epoch.ts'
 import {
   AclOperation,
   type Authorizer,
   isAllowedOnTopicOrCluster,
-} from '../../security/authorizer.js'
-import { PARTITIONS_PER_SLICE } from '../partition.js'
-import type { ReplicaManager } from '../replica-manager.js'
+} from '../../security/authorizer.ts'
+import { PARTITIONS_PER_SLICE } from '../partition.ts'
+import type { ReplicaManager } from '../replica-manager.ts'
 
 export interface OffsetForLeaderEpochServices {
   readonly replicas: ReplicaManager

@@ -1,8 +1,8 @@
-import type { Disk } from '../../env/disk/disk.js'
-import type { Logger } from '../../env/logger.js'
-import type { Clocks } from '../../env/time/clock.js'
-import { WorkBudget, yieldToEventLoop } from '../../env/time/scheduler.js'
-import type { MetadataImage } from '../../metadata/image.js'
+import type { Disk } from '../../env/disk/disk.ts'
+import type { Logger } from '../../env/logger.ts'
+import type { Clocks } from '../../env/time/clock.ts'
+import { WorkBudget, yieldToEventLoop } from '../../env/time/scheduler.ts'
+import type { MetadataImage } from '../../metadata/image.ts'
 import {
   addRejection,
   CLOSE_CONNECTION,
@@ -12,10 +12,10 @@ import {
   NO_RESPONSE,
   type Peer,
   type RequestContext,
-} from '../../network/handler.js'
-import { asKafkaError } from '../../network/unexpected-error.js'
-import type { Input } from '../../protocol/codec/index.js'
-import { ErrorCode, errorName, KafkaError } from '../../protocol/errors.js'
+} from '../../network/handler.ts'
+import { asKafkaError } from '../../network/unexpected-error.ts'
+import type { Input } from '../../protocol/codec/index.ts'
+import { ErrorCode, errorName, KafkaError } from '../../protocol/errors.ts'
 import {
   baseSequence,
   convertUp,
@@ -26,39 +26,39 @@ import {
   magic,
   producerEpoch,
   producerId,
-} from '../../protocol/records/index.js'
-import { TooLargeError } from '../../protocol/records/record-error.js'
-import { RejectionError } from '../../protocol/rejection.js'
-import { ProduceRequest, ProduceResponse } from '../../protocol/schema/produce.js'
-import { AclOperation, type Authorizer, ResourceType } from '../../security/authorizer.js'
-import { MemoryFullError } from '../../storage/directories/memory-quota.js'
-import type { VerificationGuard } from '../../storage/producer/transaction-verification.js'
-import type { PreparedBatch } from '../../storage/validation/batch-preparation.js'
-import { carriesTransaction, validateRequest } from '../../storage/validation/log-validator.js'
-import { RecordValidationError } from '../../storage/validation/record-validation-error.js'
-import { isPromise } from '../../util/is-promise.js'
-import type { DynamicBrokerConfig } from '../config/dynamic-broker-config.js'
-import { CurrentLeaders, UNKNOWN_LEADER } from '../current-leader.js'
-import { isInternalTopic } from '../internal-topic.js'
+} from '../../protocol/records/index.ts'
+import { TooLargeError } from '../../protocol/records/record-error.ts'
+import { RejectionError } from '../../protocol/rejection.ts'
+import { ProduceRequest, ProduceResponse } from '../../protocol/schema/produce.ts'
+import { AclOperation, type Authorizer, ResourceType } from '../../security/authorizer.ts'
+import { MemoryFullError } from '../../storage/directories/memory-quota.ts'
+import type { VerificationGuard } from '../../storage/producer/transaction-verification.ts'
+import type { PreparedBatch } from '../../storage/validation/batch-preparation.ts'
+import { carriesTransaction, validateRequest } from '../../storage/validation/log-validator.ts'
+import { RecordValidationError } from '../../storage/validation/record-validation-error.ts'
+import { isPromise } from '../../util/is-promise.ts'
+import type { DynamicBrokerConfig } from '../config/dynamic-broker-config.ts'
+import { CurrentLeaders, UNKNOWN_LEADER } from '../current-leader.ts'
+import { isInternalTopic } from '../internal-topic.ts'
 import {
   PARTITIONS_PER_SLICE,
   type Partition,
   type ProduceCallback,
   type ProducedBatch,
-} from '../partition.js'
-import type { ReplicaManager } from '../replica-manager.js'
-import type { SchemaValidator } from '../schema-validator.js'
+} from '../partition.ts'
+import type { ReplicaManager } from '../replica-manager.ts'
+import type { SchemaValidator } from '../schema-validator.ts'
 import type {
   AddPartitionsToTxnManager,
   PartitionToVerify,
-} from '../transactions/add-partitions-to-txn-manager.js'
+} from '../transactions/add-partitions-to-txn-manager.ts'
 import {
   produceOperation,
   VerificationError,
   type VerifiedPartitions,
   verifyProduce,
-} from '../transactions/produce-verification.js'
-import { requireTransactionalId } from '../transactions/transaction-access.js'
+} from '../transactions/produce-verification.ts'
+import { requireTransactionalId } from '../transactions/transaction-access.ts'
 
 /** Client id of Kafka's admin tools, the only client that may write to internal topics. */
 const ADMIN_CLIENT_ID = '__admin_client'
@@ -185,12 +185,14 @@ class Produce {
   readonly #pending: PendingProduce
   readonly #entries: Entry[] = []
   #appends: readonly Prepared[] | Promise<readonly Prepared[]> = []
+  private readonly services: ProduceServices
+  private readonly context: RequestContext
+  private readonly request: ProduceRequest
 
-  constructor(
-    private readonly services: ProduceServices,
-    private readonly context: RequestContext,
-    private readonly request: ProduceRequest,
-  ) {
+  constructor(services: ProduceServices, context: RequestContext, request: ProduceRequest) {
+    this.services = services
+    this.context = context
+    this.request = request
     this.#leaders = new CurrentLeaders(services.metadata, context.listener)
     this.#pending = new PendingProduce(request, this.#leaders, context)
   }
@@ -495,16 +497,22 @@ class PendingProduce {
   #remaining = 1
   #hasErrors = false
   #resolve: ((response: HandlerResponse<ProduceResponseData>) => void) | undefined
+  private readonly request: ProduceRequest
+  private readonly leaders: CurrentLeaders
+  private readonly context: Pick<RequestContext, 'isDoneWithBytes'>
 
   /**
    * @param leaders the leader hints in the partition responses
    * @param context notified when the logs no longer need the request buffer
    */
   constructor(
-    private readonly request: ProduceRequest,
-    private readonly leaders: CurrentLeaders,
-    private readonly context: Pick<RequestContext, 'isDoneWithBytes'>,
+    request: ProduceRequest,
+    leaders: CurrentLeaders,
+    context: Pick<RequestContext, 'isDoneWithBytes'>,
   ) {
+    this.request = request
+    this.leaders = leaders
+    this.context = context
     this.responses = request.topicData.map(topicResponse)
     for (const { partitionData } of request.topicData) this.#remaining += partitionData.length
   }

@@ -1,10 +1,10 @@
-import { type Handler, handler } from '../../network/handler.js'
-import { ErrorCode } from '../../protocol/errors.js'
+import { type Handler, handler } from '../../network/handler.ts'
+import { ErrorCode } from '../../protocol/errors.ts'
 import {
   PushTelemetryRequest,
   PushTelemetryResponse,
-} from '../../protocol/schema/push-telemetry.js'
-import type { ClientTelemetry } from '../telemetry/client-telemetry.js'
+} from '../../protocol/schema/push-telemetry.ts'
+import type { ClientTelemetry } from '../telemetry/client-telemetry.ts'
 
 /** Accepts a client's metrics (KIP-714). */
 export const pushTelemetry = ({ telemetry }: { readonly telemetry: ClientTelemetry }): Handler =>

@@ -1,10 +1,10 @@
-import { type Handler, handler } from '../../network/handler.js'
+import { type Handler, handler } from '../../network/handler.ts'
 import {
   ReadShareGroupStateSummaryRequest,
   ReadShareGroupStateSummaryResponse,
-} from '../../protocol/schema/read-share-group-state-summary.js'
-import { requiringClusterAction } from '../cluster/cluster-alteration.js'
-import { errorForEachPartition, type ShareStateServices } from '../share/share-state-requests.js'
+} from '../../protocol/schema/read-share-group-state-summary.ts'
+import { requiringClusterAction } from '../cluster/cluster-alteration.ts'
+import { errorForEachPartition, type ShareStateServices } from '../share/share-state-requests.ts'
 
 /** Returns a summary of a share group's state, for describing its offsets (KIP-932). */
 export const readShareGroupStateSummary = ({

@@ -1,10 +1,10 @@
-import { type Handler, handler } from '../../network/handler.js'
+import { type Handler, handler } from '../../network/handler.ts'
 import {
   ReadShareGroupStateRequest,
   ReadShareGroupStateResponse,
-} from '../../protocol/schema/read-share-group-state.js'
-import { requiringClusterAction } from '../cluster/cluster-alteration.js'
-import { errorForEachPartition, type ShareStateServices } from '../share/share-state-requests.js'
+} from '../../protocol/schema/read-share-group-state.ts'
+import { requiringClusterAction } from '../cluster/cluster-alteration.ts'
+import { errorForEachPartition, type ShareStateServices } from '../share/share-state-requests.ts'
 
 /** Returns a share group's state to a new partition leader (KIP-932). */
 export const readShareGroupState = ({ authorizer, shareStates }: ShareStateServices): Handler =>

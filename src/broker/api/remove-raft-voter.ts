@@ -1,14 +1,14 @@
-import { toApiError } from '../../controller/api-error.js'
-import { type Handler, handler } from '../../network/handler.js'
+import { toApiError } from '../../controller/api-error.ts'
+import { type Handler, handler } from '../../network/handler.ts'
 import {
   RemoveRaftVoterRequest,
   RemoveRaftVoterResponse,
-} from '../../protocol/schema/remove-raft-voter.js'
+} from '../../protocol/schema/remove-raft-voter.ts'
 import {
   type ClusterAlterationServices,
   requireVoterChanges,
-} from '../cluster/cluster-alteration.js'
-import { forward } from '../cluster/forwarding.js'
+} from '../cluster/cluster-alteration.ts'
+import { forward } from '../cluster/forwarding.ts'
 
 /** Removes a voter from the metadata quorum (KIP-853). */
 export const removeRaftVoter = (services: ClusterAlterationServices): Handler =>

@@ -1,10 +1,10 @@
-import { type Handler, handler } from '../../network/handler.js'
+import { type Handler, handler } from '../../network/handler.ts'
 import {
   RenewDelegationTokenRequest,
   RenewDelegationTokenResponse,
-} from '../../protocol/schema/renew-delegation-token.js'
-import { forward } from '../cluster/forwarding.js'
-import { mayUseTokens, NOT_ALLOWED, type TokenServices } from '../token-access.js'
+} from '../../protocol/schema/renew-delegation-token.ts'
+import { forward } from '../cluster/forwarding.ts'
+import { mayUseTokens, NOT_ALLOWED, type TokenServices } from '../token-access.ts'
 
 /**
  * Extends the expiry time of a delegation token (KIP-48, Kafka's

@@ -1,9 +1,9 @@
-import { type Handler, handler } from '../../network/handler.js'
-import { ErrorCode } from '../../protocol/errors.js'
+import { type Handler, handler } from '../../network/handler.ts'
+import { ErrorCode } from '../../protocol/errors.ts'
 import {
   SaslAuthenticateRequest,
   SaslAuthenticateResponse,
-} from '../../protocol/schema/sasl-authenticate.js'
+} from '../../protocol/schema/sasl-authenticate.ts'
 
 const NO_BYTES = Buffer.alloc(0)
 

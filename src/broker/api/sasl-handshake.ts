@@ -1,10 +1,10 @@
-import type { Logger } from '../../env/logger.js'
-import { type Handler, handler } from '../../network/handler.js'
-import { ErrorCode } from '../../protocol/errors.js'
+import type { Logger } from '../../env/logger.ts'
+import { type Handler, handler } from '../../network/handler.ts'
+import { ErrorCode } from '../../protocol/errors.ts'
 import {
   SaslHandshakeRequest,
   SaslHandshakeResponse,
-} from '../../protocol/schema/sasl-handshake.js'
+} from '../../protocol/schema/sasl-handshake.ts'
 
 /** Negotiates the SASL mechanism. Fails on a listener without SASL. */
 export const saslHandshake = ({ logger }: { readonly logger: Logger }): Handler =>

@@ -1,14 +1,14 @@
-import { type Handler, handler, type RequestContext } from '../../network/handler.js'
-import type { Input } from '../../protocol/codec/index.js'
-import { ErrorCode, KafkaError } from '../../protocol/errors.js'
+import { type Handler, handler, type RequestContext } from '../../network/handler.ts'
+import type { Input } from '../../protocol/codec/index.ts'
+import { ErrorCode, KafkaError } from '../../protocol/errors.ts'
 import {
   ShareAcknowledgeRequest,
   ShareAcknowledgeResponse,
-} from '../../protocol/schema/share-acknowledge.js'
-import { CurrentLeaders, NO_LEADER_HINT } from '../current-leader.js'
-import { FINAL_EPOCH, INITIAL_EPOCH } from '../fetch/fetch-session.js'
-import { type Acknowledged, acknowledgeAll } from '../share/acknowledgements.js'
-import { endShareSession, requireShareMember, type ShareAccess } from '../share/share-access.js'
+} from '../../protocol/schema/share-acknowledge.ts'
+import { CurrentLeaders, NO_LEADER_HINT } from '../current-leader.ts'
+import { FINAL_EPOCH, INITIAL_EPOCH } from '../fetch/fetch-session.ts'
+import { type Acknowledged, acknowledgeAll } from '../share/acknowledgements.ts'
+import { endShareSession, requireShareMember, type ShareAccess } from '../share/share-access.ts'
 
 type ResponseData = Input<typeof ShareAcknowledgeResponse>
 

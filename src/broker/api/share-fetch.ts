@@ -1,36 +1,36 @@
-import { type Clocks, pause } from '../../env/time/clock.js'
+import { type Clocks, pause } from '../../env/time/clock.ts'
 import {
   type Handler,
   type HandlerResponse,
   handler,
   PooledResponse,
   type RequestContext,
-} from '../../network/handler.js'
-import { SIZE_BYTES } from '../../protocol/big-endian.js'
-import { encode, type Input } from '../../protocol/codec/index.js'
-import { ErrorCode, KafkaError } from '../../protocol/errors.js'
-import { ShareFetchRequest, ShareFetchResponse } from '../../protocol/schema/share-fetch.js'
-import type { DynamicBrokerConfig } from '../config/dynamic-broker-config.js'
-import { CurrentLeaders, NO_LEADER_HINT } from '../current-leader.js'
-import { FetchMemory } from '../fetch/fetch-memory.js'
-import type { FetchReaderServices } from '../fetch/fetch-reader.js'
-import { FINAL_EPOCH, INITIAL_EPOCH } from '../fetch/fetch-session.js'
-import { IdleFetches } from '../fetch/idle-fetches.js'
+} from '../../network/handler.ts'
+import { SIZE_BYTES } from '../../protocol/big-endian.ts'
+import { encode, type Input } from '../../protocol/codec/index.ts'
+import { ErrorCode, KafkaError } from '../../protocol/errors.ts'
+import { ShareFetchRequest, ShareFetchResponse } from '../../protocol/schema/share-fetch.ts'
+import type { DynamicBrokerConfig } from '../config/dynamic-broker-config.ts'
+import { CurrentLeaders, NO_LEADER_HINT } from '../current-leader.ts'
+import { FetchMemory } from '../fetch/fetch-memory.ts'
+import type { FetchReaderServices } from '../fetch/fetch-reader.ts'
+import { FINAL_EPOCH, INITIAL_EPOCH } from '../fetch/fetch-session.ts'
+import { IdleFetches } from '../fetch/idle-fetches.ts'
 import {
   type Acknowledged,
   acknowledgeAll,
   VERSION_WITH_RENEWAL,
-} from '../share/acknowledgements.js'
+} from '../share/acknowledgements.ts'
 import {
   endShareSession,
   requireReadable,
   requireShareMember,
   type ShareAccess,
   type ShareMember,
-} from '../share/share-access.js'
-import { type SharedRecords, ShareFetch, type ShareFetched } from '../share/share-fetch.js'
-import type { TopicIdPartition } from '../share/share-partitions.js'
-import type { SessionPartitionId, ShareSession } from '../share/share-sessions.js'
+} from '../share/share-access.ts'
+import { type SharedRecords, ShareFetch, type ShareFetched } from '../share/share-fetch.ts'
+import type { TopicIdPartition } from '../share/share-partitions.ts'
+import type { SessionPartitionId, ShareSession } from '../share/share-sessions.ts'
 
 /** Values of `shareAcquireMode` (KIP-1206). */
 const BATCH_OPTIMIZED = 0
@@ -64,12 +64,22 @@ export function shareFetch(services: ShareFetchServices): Handler {
 }
 
 class ShareFetchCall {
+  private readonly services: Resources
+  private readonly context: RequestContext
+  private readonly request: ShareFetchRequest
+  private readonly member: ShareMember
+
   constructor(
-    private readonly services: Resources,
-    private readonly context: RequestContext,
-    private readonly request: ShareFetchRequest,
-    private readonly member: ShareMember,
-  ) {}
+    services: Resources,
+    context: RequestContext,
+    request: ShareFetchRequest,
+    member: ShareMember,
+  ) {
+    this.services = services
+    this.context = context
+    this.request = request
+    this.member = member
+  }
 
   async run(): Promise<HandlerResponse<FetchResponseData>> {
     const { request, services, context, member } = this

@@ -1,15 +1,15 @@
 import {
   type DescribedShareGroup,
   shareDescribeError,
-} from '../../coordinator/group/share/description.js'
-import { type Handler, handler } from '../../network/handler.js'
+} from '../../coordinator/group/share/description.ts'
+import { type Handler, handler } from '../../network/handler.ts'
 import {
   ShareGroupDescribeRequest,
   ShareGroupDescribeResponse,
-} from '../../protocol/schema/share-group-describe.js'
-import { describeGroups } from '../groups/group-descriptions.js'
-import { requireShareProtocol } from '../share/share-protocol.js'
-import type { ShareGroupServices } from './share-group-heartbeat.js'
+} from '../../protocol/schema/share-group-describe.ts'
+import { describeGroups } from '../groups/group-descriptions.ts'
+import { requireShareProtocol } from '../share/share-protocol.ts'
+import type { ShareGroupServices } from './share-group-heartbeat.ts'
 
 /** Describes the state, members and assignments of share groups (KIP-932). */
 export const shareGroupDescribe = ({ groups, metadata, authorizer }: ShareGroupServices): Handler =>

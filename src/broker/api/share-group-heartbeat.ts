@@ -1,15 +1,15 @@
-import type { GroupCoordinator } from '../../coordinator/group/group-coordinator.js'
-import { shareHeartbeatError } from '../../coordinator/group/share/heartbeat.js'
-import type { MetadataImage } from '../../metadata/image.js'
-import { type Handler, handler } from '../../network/handler.js'
-import { ErrorCode, KafkaError } from '../../protocol/errors.js'
+import type { GroupCoordinator } from '../../coordinator/group/group-coordinator.ts'
+import { shareHeartbeatError } from '../../coordinator/group/share/heartbeat.ts'
+import type { MetadataImage } from '../../metadata/image.ts'
+import { type Handler, handler } from '../../network/handler.ts'
+import { ErrorCode, KafkaError } from '../../protocol/errors.ts'
 import {
   ShareGroupHeartbeatRequest,
   ShareGroupHeartbeatResponse,
-} from '../../protocol/schema/share-group-heartbeat.js'
-import { AclOperation, type Authorizer, ResourceType } from '../../security/authorizer.js'
-import { requireGroup } from '../groups/group-access.js'
-import { requireShareMemberId, requireShareProtocol } from '../share/share-protocol.js'
+} from '../../protocol/schema/share-group-heartbeat.ts'
+import { AclOperation, type Authorizer, ResourceType } from '../../security/authorizer.ts'
+import { requireGroup } from '../groups/group-access.ts'
+import { requireShareMemberId, requireShareProtocol } from '../share/share-protocol.ts'
 
 export interface ShareGroupServices {
   readonly groups: GroupCoordinator

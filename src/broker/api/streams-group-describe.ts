@@ -1,13 +1,13 @@
-import { streamsDescribeError } from '../../coordinator/group/streams/description.js'
-import { type Handler, handler } from '../../network/handler.js'
-import { ErrorCode } from '../../protocol/errors.js'
+import { streamsDescribeError } from '../../coordinator/group/streams/description.ts'
+import { type Handler, handler } from '../../network/handler.ts'
+import { ErrorCode } from '../../protocol/errors.ts'
 import {
   StreamsGroupDescribeRequest,
   StreamsGroupDescribeResponse,
-} from '../../protocol/schema/streams-group-describe.js'
-import { describeGroups } from '../groups/group-descriptions.js'
-import { requireStreamsProtocol, topicsOf } from '../groups/streams-protocol.js'
-import type { StreamsGroupServices } from './streams-group-heartbeat.js'
+} from '../../protocol/schema/streams-group-describe.ts'
+import { describeGroups } from '../groups/group-descriptions.ts'
+import { requireStreamsProtocol, topicsOf } from '../groups/streams-protocol.ts'
+import type { StreamsGroupServices } from './streams-group-heartbeat.ts'
 
 /** The status of every topology description, because only a Java plug-in can store one (KIP-1331). */
 const NOT_STORED = 1

@@ -1,29 +1,29 @@
-import type { GroupCoordinator } from '../../coordinator/group/group-coordinator.js'
+import type { GroupCoordinator } from '../../coordinator/group/group-coordinator.ts'
 import {
   type StreamsHeartbeat,
   type StreamsHeartbeatResponse,
   streamsHeartbeatError,
-} from '../../coordinator/group/streams/heartbeat.js'
-import { StreamsStatus } from '../../coordinator/group/streams/topology.js'
-import type { MetadataImage } from '../../metadata/image.js'
-import { isTopicName } from '../../metadata/topic-name.js'
-import { type Handler, handler, type RequestContext } from '../../network/handler.js'
-import { ErrorCode, KafkaError } from '../../protocol/errors.js'
+} from '../../coordinator/group/streams/heartbeat.ts'
+import { StreamsStatus } from '../../coordinator/group/streams/topology.ts'
+import type { MetadataImage } from '../../metadata/image.ts'
+import { isTopicName } from '../../metadata/topic-name.ts'
+import { type Handler, handler, type RequestContext } from '../../network/handler.ts'
+import { ErrorCode, KafkaError } from '../../protocol/errors.ts'
 import {
   StreamsGroupHeartbeatRequest,
   StreamsGroupHeartbeatResponse,
-} from '../../protocol/schema/streams-group-heartbeat.js'
+} from '../../protocol/schema/streams-group-heartbeat.ts'
 import {
   AclOperation,
   type Authorizer,
   isAllowedOnTopicOrCluster,
   ResourceType,
-} from '../../security/authorizer.js'
-import type { AutoTopicCreationServices } from '../cluster/auto-topic-creation.js'
-import { requireGroup } from '../groups/group-access.js'
-import { StreamsInternalTopics } from '../groups/streams-internal-topics.js'
-import { requireStreamsProtocol, topicsOf } from '../groups/streams-protocol.js'
-import { isInternalTopic } from '../internal-topic.js'
+} from '../../security/authorizer.ts'
+import type { AutoTopicCreationServices } from '../cluster/auto-topic-creation.ts'
+import { requireGroup } from '../groups/group-access.ts'
+import { StreamsInternalTopics } from '../groups/streams-internal-topics.ts'
+import { requireStreamsProtocol, topicsOf } from '../groups/streams-protocol.ts'
+import { isInternalTopic } from '../internal-topic.ts'
 
 const { CREATE, DESCRIBE, READ } = AclOperation
 const { TOPIC } = ResourceType

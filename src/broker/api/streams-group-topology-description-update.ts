@@ -1,14 +1,14 @@
-import { toApiError } from '../../controller/api-error.js'
-import { type Handler, handler } from '../../network/handler.js'
-import { ErrorCode } from '../../protocol/errors.js'
+import { toApiError } from '../../controller/api-error.ts'
+import { type Handler, handler } from '../../network/handler.ts'
+import { ErrorCode } from '../../protocol/errors.ts'
 import {
   StreamsGroupTopologyDescriptionUpdateRequest,
   StreamsGroupTopologyDescriptionUpdateResponse,
-} from '../../protocol/schema/streams-group-topology-description-update.js'
-import { AclOperation } from '../../security/authorizer.js'
-import { requireGroup } from '../groups/group-access.js'
-import { requireStreamsProtocol } from '../groups/streams-protocol.js'
-import type { StreamsGroupServices } from './streams-group-heartbeat.js'
+} from '../../protocol/schema/streams-group-topology-description-update.ts'
+import { AclOperation } from '../../security/authorizer.ts'
+import { requireGroup } from '../groups/group-access.ts'
+import { requireStreamsProtocol } from '../groups/streams-protocol.ts'
+import type { StreamsGroupServices } from './streams-group-heartbeat.ts'
 
 /** Rejects topology descriptions (KIP-1331), as Kafka does without a Java plug-in that stores them. */
 export const streamsGroupTopologyDescriptionUpdate = ({

@@ -1,10 +1,10 @@
-import { syncError } from '../../coordinator/group/classic/responses.js'
-import type { GroupCoordinator } from '../../coordinator/group/group-coordinator.js'
-import { type Handler, handler } from '../../network/handler.js'
-import { ErrorCode, KafkaError } from '../../protocol/errors.js'
-import { SyncGroupRequest, SyncGroupResponse } from '../../protocol/schema/sync-group.js'
-import { AclOperation, type Authorizer } from '../../security/authorizer.js'
-import { requireGroup } from '../groups/group-access.js'
+import { syncError } from '../../coordinator/group/classic/responses.ts'
+import type { GroupCoordinator } from '../../coordinator/group/group-coordinator.ts'
+import { type Handler, handler } from '../../network/handler.ts'
+import { ErrorCode, KafkaError } from '../../protocol/errors.ts'
+import { SyncGroupRequest, SyncGroupResponse } from '../../protocol/schema/sync-group.ts'
+import { AclOperation, type Authorizer } from '../../security/authorizer.ts'
+import { requireGroup } from '../groups/group-access.ts'
 
 /** First version in which members must send the protocol type and name (KIP-559). */
 const VERSION_WITH_PROTOCOL = 5

@@ -1,17 +1,17 @@
-import type { GroupCoordinator } from '../../coordinator/group/group-coordinator.js'
-import { txnOffsetCommitError } from '../../coordinator/group/offsets/responses.js'
-import { OFFSETS_TOPIC } from '../../coordinator/group/offsets-topic.js'
-import type { MetadataImage } from '../../metadata/image.js'
-import { type Handler, handler } from '../../network/handler.js'
-import { ErrorCode } from '../../protocol/errors.js'
+import type { GroupCoordinator } from '../../coordinator/group/group-coordinator.ts'
+import { txnOffsetCommitError } from '../../coordinator/group/offsets/responses.ts'
+import { OFFSETS_TOPIC } from '../../coordinator/group/offsets-topic.ts'
+import type { MetadataImage } from '../../metadata/image.ts'
+import { type Handler, handler } from '../../network/handler.ts'
+import { ErrorCode } from '../../protocol/errors.ts'
 import {
   TxnOffsetCommitRequest,
   TxnOffsetCommitResponse,
-} from '../../protocol/schema/txn-offset-commit.js'
-import { AclOperation, type Authorizer } from '../../security/authorizer.js'
-import { requireGroup } from '../groups/group-access.js'
-import { GroupTopics, TopicResults } from '../groups/group-topics.js'
-import { requireTransactionalId } from '../transactions/transaction-access.js'
+} from '../../protocol/schema/txn-offset-commit.ts'
+import { AclOperation, type Authorizer } from '../../security/authorizer.ts'
+import { requireGroup } from '../groups/group-access.ts'
+import { GroupTopics, TopicResults } from '../groups/group-topics.ts'
+import { requireTransactionalId } from '../transactions/transaction-access.ts'
 
 /** Clients before this version may fail on COORDINATOR_LOAD_IN_PROGRESS (KAFKA-7296). */
 const VERSION_WITH_LOAD_IN_PROGRESS = 2

@@ -1,10 +1,10 @@
-import { toApiError } from '../../controller/api-error.js'
-import { type Handler, handler } from '../../network/handler.js'
+import { toApiError } from '../../controller/api-error.ts'
+import { type Handler, handler } from '../../network/handler.ts'
 import {
   UnregisterBrokerRequest,
   UnregisterBrokerResponse,
-} from '../../protocol/schema/unregister-broker.js'
-import { alterCluster, type ClusterAlterationServices } from '../cluster/cluster-alteration.js'
+} from '../../protocol/schema/unregister-broker.ts'
+import { alterCluster, type ClusterAlterationServices } from '../cluster/cluster-alteration.ts'
 
 /** Removes a broker's registration (Kafka's `ControllerApis.handleUnregisterBroker`). */
 export const unregisterBroker = (services: ClusterAlterationServices): Handler =>

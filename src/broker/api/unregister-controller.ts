@@ -1,10 +1,10 @@
-import { toApiError } from '../../controller/api-error.js'
-import { type Handler, handler } from '../../network/handler.js'
+import { toApiError } from '../../controller/api-error.ts'
+import { type Handler, handler } from '../../network/handler.ts'
 import {
   UnregisterControllerRequest,
   UnregisterControllerResponse,
-} from '../../protocol/schema/unregister-controller.js'
-import { alterCluster, type ClusterAlterationServices } from '../cluster/cluster-alteration.js'
+} from '../../protocol/schema/unregister-controller.ts'
+import { alterCluster, type ClusterAlterationServices } from '../cluster/cluster-alteration.ts'
 
 /** Removes a controller's registration (Kafka's `ControllerApis.handleUnregisterController`). */
 export const unregisterController = (services: ClusterAlterationServices): Handler =>

@@ -1,11 +1,11 @@
-import { toApiError } from '../../controller/api-error.js'
-import { type Handler, handler } from '../../network/handler.js'
-import { ErrorCode } from '../../protocol/errors.js'
+import { toApiError } from '../../controller/api-error.ts'
+import { type Handler, handler } from '../../network/handler.ts'
+import { ErrorCode } from '../../protocol/errors.ts'
 import {
   UpdateFeaturesRequest,
   UpdateFeaturesResponse,
-} from '../../protocol/schema/update-features.js'
-import { alterCluster, type ClusterAlterationServices } from '../cluster/cluster-alteration.js'
+} from '../../protocol/schema/update-features.ts'
+import { alterCluster, type ClusterAlterationServices } from '../cluster/cluster-alteration.ts'
 
 /**
  * Updates finalized feature levels (Kafka's `ControllerApis.handleUpdateFeatures`, KIP-584).

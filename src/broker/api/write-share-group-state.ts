@@ -1,10 +1,10 @@
-import { type Handler, handler } from '../../network/handler.js'
+import { type Handler, handler } from '../../network/handler.ts'
 import {
   WriteShareGroupStateRequest,
   WriteShareGroupStateResponse,
-} from '../../protocol/schema/write-share-group-state.js'
-import { requiringClusterAction } from '../cluster/cluster-alteration.js'
-import { errorForEachPartition, type ShareStateServices } from '../share/share-state-requests.js'
+} from '../../protocol/schema/write-share-group-state.ts'
+import { requiringClusterAction } from '../cluster/cluster-alteration.ts'
+import { errorForEachPartition, type ShareStateServices } from '../share/share-state-requests.ts'
 
 /** Persists share group state changes sent by a partition leader (KIP-932). */
 export const writeShareGroupState = ({ authorizer, shareStates }: ShareStateServices): Handler =>

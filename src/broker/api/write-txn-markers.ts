@@ -1,18 +1,18 @@
-import { type Handler, handler, type RequestContext } from '../../network/handler.js'
-import type { Input } from '../../protocol/codec/index.js'
-import { ErrorCode, KafkaError } from '../../protocol/errors.js'
+import { type Handler, handler, type RequestContext } from '../../network/handler.ts'
+import type { Input } from '../../protocol/codec/index.ts'
+import { ErrorCode, KafkaError } from '../../protocol/errors.ts'
 import {
   WriteTxnMarkersRequest,
   WriteTxnMarkersResponse,
-} from '../../protocol/schema/write-txn-markers.js'
+} from '../../protocol/schema/write-txn-markers.ts'
 import {
   AclOperation,
   type Authorizer,
   CLUSTER_NAME,
   type Purpose,
   ResourceType,
-} from '../../security/authorizer.js'
-import type { TransactionMarkers } from '../transactions/transaction-markers.js'
+} from '../../security/authorizer.ts'
+import type { TransactionMarkers } from '../transactions/transaction-markers.ts'
 
 export interface WriteTxnMarkersServices {
   readonly transactionMarkers: TransactionMarkers

@@ -1,21 +1,21 @@
-import { type ControllerRequestContext, OWN_REQUEST } from '../../controller/channel.js'
-import { groupCoordinatorConfig } from '../../coordinator/group/group-config.js'
-import { OFFSETS_TOPIC, offsetsTopicConfigs } from '../../coordinator/group/offsets-topic.js'
-import { SHARE_STATE_TOPIC } from '../../coordinator/share/share-coordinator-config.js'
-import { TRANSACTION_STATE_TOPIC } from '../../coordinator/transaction/transaction-config.js'
-import type { Logger } from '../../env/logger.js'
-import type { BrokerConfig } from '../../metadata/config/broker-config.js'
-import type { MetadataImage } from '../../metadata/image.js'
-import { isCaseCollision } from '../../metadata/topic-name.js'
-import { failureFields } from '../../network/failure-fields.js'
-import type { RequestContext } from '../../network/handler.js'
-import { ErrorCode, errorName, KafkaError } from '../../protocol/errors.js'
+import { type ControllerRequestContext, OWN_REQUEST } from '../../controller/channel.ts'
+import { groupCoordinatorConfig } from '../../coordinator/group/group-config.ts'
+import { OFFSETS_TOPIC, offsetsTopicConfigs } from '../../coordinator/group/offsets-topic.ts'
+import { SHARE_STATE_TOPIC } from '../../coordinator/share/share-coordinator-config.ts'
+import { TRANSACTION_STATE_TOPIC } from '../../coordinator/transaction/transaction-config.ts'
+import type { Logger } from '../../env/logger.ts'
+import type { BrokerConfig } from '../../metadata/config/broker-config.ts'
+import type { MetadataImage } from '../../metadata/image.ts'
+import { isCaseCollision } from '../../metadata/topic-name.ts'
+import { failureFields } from '../../network/failure-fields.ts'
+import type { RequestContext } from '../../network/handler.ts'
+import { ErrorCode, errorName, KafkaError } from '../../protocol/errors.ts'
 import type {
   CreateTopicsRequest,
   CreateTopicsResponse,
-} from '../../protocol/schema/create-topics.js'
-import type { DynamicBrokerConfig } from '../config/dynamic-broker-config.js'
-import { type ForwardingContext, type ForwardingServices, forward } from './forwarding.js'
+} from '../../protocol/schema/create-topics.ts'
+import type { DynamicBrokerConfig } from '../config/dynamic-broker-config.ts'
+import { type ForwardingContext, type ForwardingServices, forward } from './forwarding.ts'
 
 const CREATE_TOPICS_VERSION = 7
 /** Maximum time in ms that the responses of a broker in a cluster wait for a creation. */
@@ -36,8 +36,11 @@ export class AutoTopicCreation {
   /** The wait for each creation in flight, by topic name. Concurrent requests for a topic share one. */
   readonly #inFlight = new Map<string, Promise<string[]>>()
   readonly #background = new Set<Promise<string[]>>()
+  private readonly services: AutoTopicCreationServices
 
-  constructor(private readonly services: AutoTopicCreationServices) {}
+  constructor(services: AutoTopicCreationServices) {
+    this.services = services
+  }
 
   /**
    * Creates topics with the configured defaults and logs failures. The created topics are usable

@@ -2,12 +2,12 @@ import {
   type ControllerChannel,
   type ControllerResponse,
   OWN_REQUEST,
-} from '../../controller/channel.js'
-import type { Logger } from '../../env/logger.js'
-import type { Clock, Timer } from '../../env/time/clock.js'
-import type { Endpoint, VersionRange } from '../../metadata/cluster.js'
-import { asKafkaError } from '../../network/unexpected-error.js'
-import { ErrorCode, errorName, KafkaError } from '../../protocol/errors.js'
+} from '../../controller/channel.ts'
+import type { Logger } from '../../env/logger.ts'
+import type { Clock, Timer } from '../../env/time/clock.ts'
+import type { Endpoint, VersionRange } from '../../metadata/cluster.ts'
+import { asKafkaError } from '../../network/unexpected-error.ts'
+import { ErrorCode, errorName, KafkaError } from '../../protocol/errors.ts'
 
 const REGISTRATION_VERSION = 4
 const HEARTBEAT_VERSION = 2
@@ -66,8 +66,11 @@ export class BrokerLifecycle {
   #whenUnfenced: (() => void) | undefined
   /** Called when the controller fences or unfences the broker. */
   readonly #fencingListeners = new Set<() => void>()
+  private readonly options: BrokerLifecycleOptions
 
-  constructor(private readonly options: BrokerLifecycleOptions) {}
+  constructor(options: BrokerLifecycleOptions) {
+    this.options = options
+  }
 
   /** Offset of the registration record, or -1 before registration. */
   get brokerEpoch(): number {

@@ -11,9 +11,12 @@ export interface Queued {
 export class BrokerQueues<T extends Queued> {
   /** Queued entries of each broker that has a request in flight. */
   readonly #waiting = new Map<number, T[]>()
+  private readonly send: (brokerId: number, batch: readonly T[]) => Promise<void>
 
   /** @param send sends one request; resolves on response or failure, and never rejects */
-  constructor(private readonly send: (brokerId: number, batch: readonly T[]) => Promise<void>) {}
+  constructor(send: (brokerId: number, batch: readonly T[]) => Promise<void>) {
+    this.send = send
+  }
 
   add(brokerId: number, entry: T): void {
     const waiting = this.#waiting.get(brokerId)

@@ -2,19 +2,19 @@ import type {
   ControllerApi,
   ControllerRequest,
   ControllerResponse,
-} from '../../controller/channel.js'
-import type { Handler, RequestContext } from '../../network/handler.js'
-import { apiName } from '../../protocol/api-keys.js'
-import { ErrorCode, errorText, KafkaError } from '../../protocol/errors.js'
-import { aclName } from '../../security/acl/acl-codes.js'
+} from '../../controller/channel.ts'
+import type { Handler, RequestContext } from '../../network/handler.ts'
+import { apiName } from '../../protocol/api-keys.ts'
+import { ErrorCode, errorText, KafkaError } from '../../protocol/errors.ts'
+import { aclName } from '../../security/acl/acl-codes.ts'
 import {
   AclOperation,
   type Authorizer,
   CLUSTER_NAME,
   ResourceType,
   type Subject,
-} from '../../security/authorizer.js'
-import { type ForwardingServices, forward } from './forwarding.js'
+} from '../../security/authorizer.ts'
+import { type ForwardingServices, forward } from './forwarding.ts'
 
 export interface ClusterAlterationServices extends ForwardingServices {
   readonly authorizer: Authorizer

@@ -1,17 +1,17 @@
-import { toApiError } from '../../controller/api-error.js'
-import { type Handler, handler, type RequestContext } from '../../network/handler.js'
-import { ErrorCode, KafkaError } from '../../protocol/errors.js'
+import { toApiError } from '../../controller/api-error.ts'
+import { type Handler, handler, type RequestContext } from '../../network/handler.ts'
+import { ErrorCode, KafkaError } from '../../protocol/errors.ts'
 import {
   DescribeClusterRequest,
   DescribeClusterResponse,
-} from '../../protocol/schema/describe-cluster.js'
+} from '../../protocol/schema/describe-cluster.ts'
 import {
   AclOperation,
   type Authorizer,
   CLUSTER_NAME,
   ResourceType,
-} from '../../security/authorizer.js'
-import { AUTHORIZED_OPERATIONS_OMITTED, authorizedOperations } from '../authorized-operations.js'
+} from '../../security/authorizer.ts'
+import { AUTHORIZED_OPERATIONS_OMITTED, authorizedOperations } from '../authorized-operations.ts'
 
 /** `org.apache.kafka.common.EndpointType` (KIP-919). */
 export const EndpointType = { BROKER: 1, CONTROLLER: 2 } as const

@@ -1,7 +1,7 @@
-import type { ControllerChannel } from '../../controller/channel.js'
-import type { Logger } from '../../env/logger.js'
-import type { Clock, Timer } from '../../env/time/clock.js'
-import { errorName, KafkaError } from '../../protocol/errors.js'
+import type { ControllerChannel } from '../../controller/channel.ts'
+import type { Logger } from '../../env/logger.ts'
+import type { Clock, Timer } from '../../env/time/clock.ts'
+import { errorName, KafkaError } from '../../protocol/errors.ts'
 
 export interface ControllerQueueOptions {
   /** The pacing clock. */
@@ -27,8 +27,11 @@ export class ControllerQueue {
   #isSending = false
   #isClosed = false
   #retry: Timer | undefined
+  private readonly options: ControllerQueueOptions
 
-  constructor(private readonly options: ControllerQueueOptions) {}
+  constructor(options: ControllerQueueOptions) {
+    this.options = options
+  }
 
   /** Starts sending, including earlier entries. Call it once the broker is registered. */
   start(link: ControllerLink): void {

@@ -1,4 +1,4 @@
-import type { Peer } from '../../network/handler.js'
+import type { Peer } from '../../network/handler.ts'
 
 /** Limit per connection. The oldest name is evicted first. */
 const MAX_NAMES = 1000

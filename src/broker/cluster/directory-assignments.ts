@@ -1,10 +1,10 @@
-import { OWN_REQUEST } from '../../controller/channel.js'
-import type { Logger } from '../../env/logger.js'
-import type { Clock } from '../../env/time/clock.js'
-import { ErrorCode, KafkaError } from '../../protocol/errors.js'
-import type { AssignReplicasToDirsRequest } from '../../protocol/schema/assign-replicas-to-dirs.js'
-import type { ControllerLink } from './controller-queue.js'
-import { ControllerQueue } from './controller-queue.js'
+import { OWN_REQUEST } from '../../controller/channel.ts'
+import type { Logger } from '../../env/logger.ts'
+import type { Clock } from '../../env/time/clock.ts'
+import { ErrorCode, KafkaError } from '../../protocol/errors.ts'
+import type { AssignReplicasToDirsRequest } from '../../protocol/schema/assign-replicas-to-dirs.ts'
+import type { ControllerLink } from './controller-queue.ts'
+import { ControllerQueue } from './controller-queue.ts'
 
 const ASSIGN_VERSION = 0
 /** Partitions in one request (Kafka's `AssignReplicasToDirsRequest.MAX_ASSIGNMENTS_PER_REQUEST`). */

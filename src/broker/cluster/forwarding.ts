@@ -4,10 +4,10 @@ import type {
   ControllerRequest,
   ControllerRequestContext,
   ControllerResponse,
-} from '../../controller/channel.js'
-import type { Clock, Clocks } from '../../env/time/clock.js'
-import type { Peer } from '../../network/handler.js'
-import { ErrorCode, KafkaError } from '../../protocol/errors.js'
+} from '../../controller/channel.ts'
+import type { Clock, Clocks } from '../../env/time/clock.ts'
+import type { Peer } from '../../network/handler.ts'
+import { ErrorCode, KafkaError } from '../../protocol/errors.ts'
 
 export interface ForwardingServices {
   readonly controller: ControllerChannel
@@ -70,8 +70,10 @@ export async function forward<A extends ControllerApi>(
 class WaitingClient {
   isDisconnected = false
   #wake: () => void = () => {}
+  private readonly peer: Peer | undefined
 
-  constructor(private readonly peer: Peer | undefined) {
+  constructor(peer: Peer | undefined) {
+    this.peer = peer
     peer?.endListeners.add(this.#onDisconnect)
   }
 

@@ -1,12 +1,16 @@
-import type { ConfigResourceType } from '../../metadata/config/resource.js'
-import type { MetadataImage } from '../../metadata/image.js'
+import type { ConfigResourceType } from '../../metadata/config/resource.ts'
+import type { MetadataImage } from '../../metadata/image.ts'
 
 /**
  * Delegates to the latest metadata image. Loading a snapshot replaces the image, so a direct
  * reference would become stale.
  */
 export class LiveMetadata implements MetadataImage {
-  constructor(private readonly latest: () => MetadataImage) {}
+  private readonly latest: () => MetadataImage
+
+  constructor(latest: () => MetadataImage) {
+    this.latest = latest
+  }
 
   get clusterId() {
     return this.latest().clusterId

@@ -1,13 +1,13 @@
-import type { BrokerRegistration } from '../../metadata/cluster.js'
-import type { MetadataImage } from '../../metadata/image.js'
-import { hasOnlineDirectory } from '../../metadata/partition-record.js'
-import type { PartitionImage, TopicImage } from '../../metadata/topic.js'
-import type { Input } from '../../protocol/codec/index.js'
-import { ErrorCode } from '../../protocol/errors.js'
-import type { DescribeTopicPartitionsResponse } from '../../protocol/schema/describe-topic-partitions.js'
-import type { MetadataResponse } from '../../protocol/schema/metadata.js'
-import { AUTHORIZED_OPERATIONS_OMITTED } from '../authorized-operations.js'
-import { isInternalTopic } from '../internal-topic.js'
+import type { BrokerRegistration } from '../../metadata/cluster.ts'
+import type { MetadataImage } from '../../metadata/image.ts'
+import { hasOnlineDirectory } from '../../metadata/partition-record.ts'
+import type { PartitionImage, TopicImage } from '../../metadata/topic.ts'
+import type { Input } from '../../protocol/codec/index.ts'
+import { ErrorCode } from '../../protocol/errors.ts'
+import type { DescribeTopicPartitionsResponse } from '../../protocol/schema/describe-topic-partitions.ts'
+import type { MetadataResponse } from '../../protocol/schema/metadata.ts'
+import { AUTHORIZED_OPERATIONS_OMITTED } from '../authorized-operations.ts'
+import { isInternalTopic } from '../internal-topic.ts'
 
 export const NO_LEADER_ID = -1
 const NONE: readonly number[] = []

@@ -1,9 +1,9 @@
-import type { RequestClient } from '../../client/node-client.js'
-import type { NodeClients } from '../../client/node-clients.js'
-import type { SocketTransport } from '../../client/socket-transport.js'
-import type { NetworkAddress } from '../../env/net/network.js'
-import type { MetadataImage } from '../../metadata/image.js'
-import { nodeOf } from './metadata-view.js'
+import type { RequestClient } from '../../client/node-client.ts'
+import type { NodeClients } from '../../client/node-clients.ts'
+import type { SocketTransport } from '../../client/socket-transport.ts'
+import type { NetworkAddress } from '../../env/net/network.ts'
+import type { MetadataImage } from '../../metadata/image.ts'
+import { nodeOf } from './metadata-view.ts'
 
 /** Clients for the other brokers in the cluster. */
 export interface OtherBrokers {
@@ -20,7 +20,11 @@ export interface RegisteredBrokersOptions {
 
 /** Connects to brokers at their registered addresses, with one connection each. */
 export class RegisteredBrokers implements OtherBrokers {
-  constructor(private readonly options: RegisteredBrokersOptions) {}
+  private readonly options: RegisteredBrokersOptions
+
+  constructor(options: RegisteredBrokersOptions) {
+    this.options = options
+  }
 
   /** Returns a broker's current address, if known. */
   addressOf(brokerId: number): NetworkAddress | undefined {

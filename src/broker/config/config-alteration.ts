@@ -4,9 +4,9 @@ import {
   duplicates,
   NO_ERROR,
   toApiError,
-} from '../../controller/api-error.js'
-import { ConfigResourceType } from '../../metadata/config/resource.js'
-import { ErrorCode, errorText, KafkaError } from '../../protocol/errors.js'
+} from '../../controller/api-error.ts'
+import { ConfigResourceType } from '../../metadata/config/resource.ts'
+import { ErrorCode, errorText, KafkaError } from '../../protocol/errors.ts'
 import {
   AclOperation,
   type Authorizer,
@@ -14,9 +14,9 @@ import {
   ResourceType,
   type Subject,
   THIS_NODE,
-} from '../../security/authorizer.js'
-import type { ForwardingServices } from '../cluster/forwarding.js'
-import type { DynamicBrokerConfig } from './dynamic-broker-config.js'
+} from '../../security/authorizer.ts'
+import type { ForwardingServices } from '../cluster/forwarding.ts'
+import type { DynamicBrokerConfig } from './dynamic-broker-config.ts'
 
 export interface ConfigAlterationServices extends ForwardingServices {
   readonly config: DynamicBrokerConfig

@@ -2,34 +2,34 @@ import {
   brokerConfigs,
   brokerQuotaConfigs,
   samsaConfigs,
-} from '../../metadata/config/broker-configs.js'
-import { clientMetricsConfigs } from '../../metadata/config/client-metrics-configs.js'
-import { Config } from '../../metadata/config/config.js'
-import type { ConfigTable, ConfigType } from '../../metadata/config/config-def.js'
-import { documentationOf } from '../../metadata/config/documentation.js'
-import { groupConfigs, STREAMS_ASSIGNOR } from '../../metadata/config/group-configs.js'
-import { ConfigResourceType, SAMSA_MARKER } from '../../metadata/config/resource.js'
+} from '../../metadata/config/broker-configs.ts'
+import { clientMetricsConfigs } from '../../metadata/config/client-metrics-configs.ts'
+import { Config } from '../../metadata/config/config.ts'
+import type { ConfigTable, ConfigType } from '../../metadata/config/config-def.ts'
+import { documentationOf } from '../../metadata/config/documentation.ts'
+import { groupConfigs, STREAMS_ASSIGNOR } from '../../metadata/config/group-configs.ts'
+import { ConfigResourceType, SAMSA_MARKER } from '../../metadata/config/resource.ts'
 import {
   brokerConfigSynonyms,
   type GroupConfigName,
   groupConfigSynonyms,
   withoutListenerPrefix,
-} from '../../metadata/config/synonyms.js'
-import { isReadOnly } from '../../metadata/config/update-mode.js'
-import type { MetadataImage } from '../../metadata/image.js'
-import { requireTopicName } from '../../metadata/topic-name.js'
-import { ErrorCode, KafkaError } from '../../protocol/errors.js'
+} from '../../metadata/config/synonyms.ts'
+import { isReadOnly } from '../../metadata/config/update-mode.ts'
+import type { MetadataImage } from '../../metadata/image.ts'
+import { requireTopicName } from '../../metadata/topic-name.ts'
+import { ErrorCode, KafkaError } from '../../protocol/errors.ts'
 import {
   bucketsOfCopiedMap,
   bucketsOfGrownMap,
   inHashOrder,
   javaHashCode,
-} from '../../protocol/java/hash.js'
+} from '../../protocol/java/hash.ts'
 import type {
   DescribeConfigsRequest,
   DescribeConfigsResponse,
-} from '../../protocol/schema/describe-configs.js'
-import { type DynamicBrokerConfig, defaultText } from './dynamic-broker-config.js'
+} from '../../protocol/schema/describe-configs.ts'
+import { type DynamicBrokerConfig, defaultText } from './dynamic-broker-config.ts'
 
 /** Where a value comes from (`DescribeConfigsResponse.ConfigSource`). */
 const Source = {
@@ -89,10 +89,13 @@ function entryOf(
 
 /** Builds DescribeConfigs results (Kafka's `ConfigHelper`). */
 export class ConfigDescription {
-  constructor(
-    private readonly config: DynamicBrokerConfig,
-    private readonly image: MetadataImage,
-  ) {}
+  private readonly config: DynamicBrokerConfig
+  private readonly image: MetadataImage
+
+  constructor(config: DynamicBrokerConfig, image: MetadataImage) {
+    this.config = config
+    this.image = image
+  }
 
   /**
    * Returns the configs of one resource, in Kafka's order.

@@ -1,23 +1,23 @@
-import { AdjustableLogger, type Logger, type LogThreshold } from '../../env/logger.js'
-import { BrokerConfig } from '../../metadata/config/broker-config.js'
-import { validateDynamicUpdate } from '../../metadata/config/broker-config-rules.js'
-import { brokerConfigs, type brokerQuotaConfigs } from '../../metadata/config/broker-configs.js'
-import type { ConfigTable } from '../../metadata/config/config-def.js'
-import { ConfigException } from '../../metadata/config/config-exception.js'
-import { resolveConfigVariables } from '../../metadata/config/config-providers.js'
-import { isFixed, reasonToIgnore, requireParsable } from '../../metadata/config/dynamic-entries.js'
-import { formatValue } from '../../metadata/config/parse.js'
-import { ConfigResourceType } from '../../metadata/config/resource.js'
-import { withValidSegmentBytes } from '../../metadata/config/stored-configs.js'
+import { AdjustableLogger, type Logger, type LogThreshold } from '../../env/logger.ts'
+import { BrokerConfig } from '../../metadata/config/broker-config.ts'
+import { validateDynamicUpdate } from '../../metadata/config/broker-config-rules.ts'
+import { brokerConfigs, type brokerQuotaConfigs } from '../../metadata/config/broker-configs.ts'
+import type { ConfigTable } from '../../metadata/config/config-def.ts'
+import { ConfigException } from '../../metadata/config/config-exception.ts'
+import { resolveConfigVariables } from '../../metadata/config/config-providers.ts'
+import { isFixed, reasonToIgnore, requireParsable } from '../../metadata/config/dynamic-entries.ts'
+import { formatValue } from '../../metadata/config/parse.ts'
+import { ConfigResourceType } from '../../metadata/config/resource.ts'
+import { withValidSegmentBytes } from '../../metadata/config/stored-configs.ts'
 import {
   addedProblem,
   brokerProblems,
   dynamicValueProblems,
-} from '../../metadata/config/tolerated-values.js'
-import { TopicConfig } from '../../metadata/config/topic-config.js'
-import { isPerBroker, needsListenerPrefix } from '../../metadata/config/update-mode.js'
-import type { MetadataImage } from '../../metadata/image.js'
-import { ErrorCode, KafkaError } from '../../protocol/errors.js'
+} from '../../metadata/config/tolerated-values.ts'
+import { TopicConfig } from '../../metadata/config/topic-config.ts'
+import { isPerBroker, needsListenerPrefix } from '../../metadata/config/update-mode.ts'
+import type { MetadataImage } from '../../metadata/image.ts'
+import { ErrorCode, KafkaError } from '../../protocol/errors.ts'
 
 const NONE: ReadonlyMap<string, string> = new Map()
 
@@ -52,12 +52,11 @@ export class DynamicBrokerConfig {
 
   /** The static properties, with `node.id` under both of its names. */
   readonly properties: ReadonlyMap<string, string>
+  private readonly logger: Logger
 
   /** @throws ConfigException if the properties are invalid */
-  constructor(
-    properties: ReadonlyMap<string, string>,
-    private readonly logger: Logger,
-  ) {
+  constructor(properties: ReadonlyMap<string, string>, logger: Logger) {
+    this.logger = logger
     this.#current = new BrokerConfig(resolveConfigVariables(properties, { warn: this.#warn }))
     this.properties = this.#current.originals
   }

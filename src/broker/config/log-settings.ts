@@ -1,7 +1,7 @@
-import type { BrokerConfig } from '../../metadata/config/broker-config.js'
-import type { CleanerConfig } from '../../storage/cleaner/cleaner-config.js'
-import type { LogManagerOptions } from '../../storage/directories/log-manager.js'
-import type { ProducerStateConfig } from '../../storage/producer/producer-state.js'
+import type { BrokerConfig } from '../../metadata/config/broker-config.ts'
+import type { CleanerConfig } from '../../storage/cleaner/cleaner-config.ts'
+import type { LogManagerOptions } from '../../storage/directories/log-manager.ts'
+import type { ProducerStateConfig } from '../../storage/producer/producer-state.ts'
 
 /** Returns the intervals of the periodic log maintenance tasks. */
 export function logMaintenanceSettings(config: BrokerConfig) {

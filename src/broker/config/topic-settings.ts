@@ -1,9 +1,9 @@
-import type { TopicConfig } from '../../metadata/config/topic-config.js'
-import { CompressionType, TimestampType } from '../../protocol/records/batch.js'
-import type { LogConfig } from '../../storage/log/log-config.js'
-import type { ValidationConfig } from '../../storage/validation/record-check.js'
-import { ThrottledReplicas } from '../replication/replication-quota.js'
-import { type SchemaCheck, schemaChecks } from '../schema-validator.js'
+import type { TopicConfig } from '../../metadata/config/topic-config.ts'
+import { CompressionType, TimestampType } from '../../protocol/records/batch.ts'
+import type { LogConfig } from '../../storage/log/log-config.ts'
+import type { ValidationConfig } from '../../storage/validation/record-check.ts'
+import { ThrottledReplicas } from '../replication/replication-quota.ts'
+import { type SchemaCheck, schemaChecks } from '../schema-validator.ts'
 
 /** The parsed topic configs that partitions use. */
 export interface TopicSettings {

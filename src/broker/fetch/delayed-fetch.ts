@@ -1,9 +1,9 @@
-import type { Partition } from '../partition.js'
-import { type FetchIsolation, viewOf } from '../partition.js'
-import type { DelayedOperation } from '../purgatory.js'
-import type { ReplicaManager } from '../replica-manager.js'
-import type { LeaderThrottle } from '../replication/leader-throttle.js'
-import type { ReadPosition } from './read-position.js'
+import type { Partition } from '../partition.ts'
+import { type FetchIsolation, viewOf } from '../partition.ts'
+import type { DelayedOperation } from '../purgatory.ts'
+import type { ReplicaManager } from '../replica-manager.ts'
+import type { LeaderThrottle } from '../replication/leader-throttle.ts'
+import type { ReadPosition } from './read-position.ts'
 
 export interface DelayedFetchOptions {
   readonly replicas: ReplicaManager
@@ -27,8 +27,10 @@ export class DelayedFetch implements DelayedOperation<Partition> {
   /** The position in each partition, with the bytes that were readable at the last check. */
   readonly #watched = new Map<Partition, WatchedPosition>()
   #bytes = 0
+  private readonly options: DelayedFetchOptions
 
-  constructor(private readonly options: DelayedFetchOptions) {
+  constructor(options: DelayedFetchOptions) {
+    this.options = options
     for (const position of options.positions) this.add(position)
   }
 

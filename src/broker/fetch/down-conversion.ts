@@ -1,9 +1,9 @@
-import type { Executor, Job } from '../../env/threads/executor.js'
-import { ErrorCode, KafkaError } from '../../protocol/errors.js'
-import { convertDown, convertDownAnySize } from '../../protocol/records/legacy/conversion.js'
-import type { LegacyMagic } from '../../protocol/records/legacy/message.js'
-import { TooLargeError } from '../../protocol/records/record-error.js'
-import { MAX_INLINE_DECOMPRESSED_BYTES } from '../../storage/inline-limits.js'
+import type { Executor, Job } from '../../env/threads/executor.ts'
+import { ErrorCode, KafkaError } from '../../protocol/errors.ts'
+import { convertDown, convertDownAnySize } from '../../protocol/records/legacy/conversion.ts'
+import type { LegacyMagic } from '../../protocol/records/legacy/message.ts'
+import { TooLargeError } from '../../protocol/records/record-error.ts'
+import { MAX_INLINE_DECOMPRESSED_BYTES } from '../../storage/inline-limits.ts'
 
 interface Conversion {
   readonly batches: Buffer

@@ -1,8 +1,8 @@
-import type { MetadataImage } from '../../metadata/image.js'
-import { ZERO_UUID } from '../../protocol/codec/index.js'
-import { ErrorCode } from '../../protocol/errors.js'
-import type { FetchRequest } from '../../protocol/schema/fetch.js'
-import type { FetchedPartition, FetchPartition } from './fetch-partition.js'
+import type { MetadataImage } from '../../metadata/image.ts'
+import { ZERO_UUID } from '../../protocol/codec/index.ts'
+import { ErrorCode } from '../../protocol/errors.ts'
+import type { FetchRequest } from '../../protocol/schema/fetch.ts'
+import type { FetchedPartition, FetchPartition } from './fetch-partition.ts'
 import {
   type FetchSession,
   FINAL_EPOCH,
@@ -10,10 +10,10 @@ import {
   nextEpoch,
   partitionKey,
   SessionPartition,
-} from './fetch-session.js'
-import { type FetchSessionCache, NO_SESSION_ID } from './fetch-session-cache.js'
-import type { ReadConditions } from './idle-partitions.js'
-import type { ReadPosition } from './read-position.js'
+} from './fetch-session.ts'
+import { type FetchSessionCache, NO_SESSION_ID } from './fetch-session-cache.ts'
+import type { ReadConditions } from './idle-partitions.ts'
+import type { ReadPosition } from './read-position.ts'
 
 /** First version that identifies topics by id (KIP-516). */
 const VERSION_WITH_TOPIC_IDS = 13
@@ -69,7 +69,11 @@ const EMPTY_OUTCOME: FetchOutcome = {
 }
 
 class SessionlessFetch implements FetchContext {
-  constructor(readonly partitions: Iterable<FetchPartition>) {}
+  readonly partitions: Iterable<FetchPartition>
+
+  constructor(partitions: Iterable<FetchPartition>) {
+    this.partitions = partitions
+  }
 
   preview(fetched: readonly FetchedPartition[]): readonly FetchedPartition[] {
     return fetched
@@ -86,13 +90,20 @@ class SessionlessFetch implements FetchContext {
 
 /** A request for a new session, which is created together with the response. */
 class FullFetch extends SessionlessFetch {
+  private readonly cache: FetchSessionCache
+  private readonly usesTopicIds: boolean
+  private readonly isFollower: boolean
+
   constructor(
-    private readonly cache: FetchSessionCache,
+    cache: FetchSessionCache,
     partitions: Iterable<FetchPartition>,
-    private readonly usesTopicIds: boolean,
-    private readonly isFollower: boolean,
+    usesTopicIds: boolean,
+    isFollower: boolean,
   ) {
     super(partitions)
+    this.cache = cache
+    this.usesTopicIds = usesTopicIds
+    this.isFollower = isFollower
   }
 
   override finish(fetched: readonly FetchedPartition[]): FetchOutcome {
@@ -108,11 +119,12 @@ class FullFetch extends SessionlessFetch {
 class IncrementalFetch implements FetchContext {
   readonly skipped: SkippedPartitions | undefined
   readonly #expectedEpoch: number
+  private readonly session: FetchSession
+  readonly partitions: Iterable<FetchPartition>
 
-  constructor(
-    private readonly session: FetchSession,
-    readonly partitions: Iterable<FetchPartition>,
-  ) {
+  constructor(session: FetchSession, partitions: Iterable<FetchPartition>) {
+    this.session = session
+    this.partitions = partitions
     this.#expectedEpoch = session.epoch
     this.skipped = session.idle.size > 0 ? new SkippedPartitions() : undefined
     session.idle.onActivated = this.skipped?.activate
@@ -149,8 +161,11 @@ class IncrementalFetch implements FetchContext {
 
 class FailedFetch implements FetchContext {
   readonly partitions = []
+  private readonly errorCode: ErrorCode
 
-  constructor(private readonly errorCode: ErrorCode) {}
+  constructor(errorCode: ErrorCode) {
+    this.errorCode = errorCode
+  }
 
   preview(): readonly FetchedPartition[] {
     return []

@@ -4,15 +4,17 @@ const DEFAULT_MAX_BYTES = 128 * 1024 * 1024
 export class FetchReservation {
   #bytes: number
   #isReleased = false
+  /** Maximum bytes that the fetch may read. */
+  readonly maxBytes: number
+  /** Whether that is less than it requested. */
+  readonly isPartial: boolean
+  private readonly change: (bytes: number) => void
 
   /** @param change adjusts the total of all reservations */
-  constructor(
-    /** Maximum bytes that the fetch may read. */
-    readonly maxBytes: number,
-    /** Whether that is less than it requested. */
-    readonly isPartial: boolean,
-    private readonly change: (bytes: number) => void,
-  ) {
+  constructor(maxBytes: number, isPartial: boolean, change: (bytes: number) => void) {
+    this.maxBytes = maxBytes
+    this.isPartial = isPartial
+    this.change = change
     this.#bytes = maxBytes
     change(maxBytes)
   }
@@ -37,8 +39,11 @@ export class FetchReservation {
  */
 export class FetchMemory {
   #bytes = 0
+  private readonly maxBytes
 
-  constructor(private readonly maxBytes = DEFAULT_MAX_BYTES) {}
+  constructor(maxBytes = DEFAULT_MAX_BYTES) {
+    this.maxBytes = maxBytes
+  }
 
   /** Bytes being read or waiting to be sent. */
   get bytes(): number {

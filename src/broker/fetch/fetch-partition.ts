@@ -1,8 +1,8 @@
-import type { Input } from '../../protocol/codec/index.js'
-import { ErrorCode } from '../../protocol/errors.js'
-import type { RecordRegion } from '../../protocol/records/record-region.js'
-import type { FetchResponse } from '../../protocol/schema/fetch.js'
-import { UNKNOWN_LEADER } from '../current-leader.js'
+import type { Input } from '../../protocol/codec/index.ts'
+import { ErrorCode } from '../../protocol/errors.ts'
+import type { RecordRegion } from '../../protocol/records/record-region.ts'
+import type { FetchResponse } from '../../protocol/schema/fetch.ts'
+import { UNKNOWN_LEADER } from '../current-leader.ts'
 
 /** One partition of a Fetch request. */
 export interface FetchPartition {

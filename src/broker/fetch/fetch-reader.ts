@@ -1,24 +1,24 @@
-import type { Disk } from '../../env/disk/disk.js'
-import type { Logger } from '../../env/logger.js'
-import { yieldToEventLoop } from '../../env/time/scheduler.js'
-import type { FetchControl } from '../../network/handler.js'
-import { asKafkaError } from '../../network/unexpected-error.js'
-import { ZERO_UUID } from '../../protocol/codec/index.js'
-import { ErrorCode, KafkaError } from '../../protocol/errors.js'
-import type { CommittedSlice, Log, LogSlice, RegionSlice } from '../../storage/log/log.js'
-import { isPromise } from '../../util/is-promise.js'
+import type { Disk } from '../../env/disk/disk.ts'
+import type { Logger } from '../../env/logger.ts'
+import { yieldToEventLoop } from '../../env/time/scheduler.ts'
+import type { FetchControl } from '../../network/handler.ts'
+import { asKafkaError } from '../../network/unexpected-error.ts'
+import { ZERO_UUID } from '../../protocol/codec/index.ts'
+import { ErrorCode, KafkaError } from '../../protocol/errors.ts'
+import type { CommittedSlice, Log, LogSlice, RegionSlice } from '../../storage/log/log.ts'
+import { isPromise } from '../../util/is-promise.ts'
 import {
   type FetchIsolation,
   NO_LEADER_EPOCH,
   PARTITIONS_PER_SLICE,
   type Partition,
   viewOf,
-} from '../partition.js'
-import type { ReplicaManager } from '../replica-manager.js'
-import type { LeaderThrottle } from '../replication/leader-throttle.js'
-import type { Follower } from '../replication/leadership.js'
-import type { NearestReplica } from '../replication/nearest-replica.js'
-import type { FetchReservation } from './fetch-memory.js'
+} from '../partition.ts'
+import type { ReplicaManager } from '../replica-manager.ts'
+import type { LeaderThrottle } from '../replication/leader-throttle.ts'
+import type { Follower } from '../replication/leadership.ts'
+import type { NearestReplica } from '../replication/nearest-replica.ts'
+import type { FetchReservation } from './fetch-memory.ts'
 import {
   emptyPartition,
   type FetchedPartition,
@@ -26,8 +26,8 @@ import {
   type FetchPartitionResponse,
   failedPartition,
   isRedirected,
-} from './fetch-partition.js'
-import type { ReadPosition } from './read-position.js'
+} from './fetch-partition.ts'
+import type { ReadPosition } from './read-position.ts'
 
 /** Bytes read before yielding to the event loop. */
 const MAX_BYTES_PER_SLICE = 8 * 1024 * 1024
@@ -60,14 +60,17 @@ export interface FetchLimits {
 
 /** The data read for one fetch. It holds pooled buffers and regions until {@link release}. */
 export class FetchedData {
+  readonly reservation: FetchReservation
+  private readonly isHardLimit
+
   /**
    * @param reservation covers all partitions
    * @param isHardLimit as in {@link FetchLimits}
    */
-  constructor(
-    readonly reservation: FetchReservation,
-    private readonly isHardLimit = false,
-  ) {}
+  constructor(reservation: FetchReservation, isHardLimit = false) {
+    this.reservation = reservation
+    this.isHardLimit = isHardLimit
+  }
 
   readonly partitions: FetchedPartition[] = []
   readonly positions: ReadPosition[] = []
@@ -122,12 +125,18 @@ export class FetchReader {
   /** Bytes and partitions that had been read at the last yield. */
   #bytesAtLastYield = 0
   #partitionsAtLastYield = 0
+  private readonly services: FetchReaderServices
+  private readonly requested: readonly FetchPartition[]
+  private readonly limits: FetchLimits
 
   constructor(
-    private readonly services: FetchReaderServices,
-    private readonly requested: readonly FetchPartition[],
-    private readonly limits: FetchLimits,
+    services: FetchReaderServices,
+    requested: readonly FetchPartition[],
+    limits: FetchLimits,
   ) {
+    this.services = services
+    this.requested = requested
+    this.limits = limits
     this.#data = new FetchedData(limits.reservation, limits.isHardLimit)
     this.#bytesLeft = limits.maxBytes
   }

@@ -1,7 +1,7 @@
-import type { Random } from '../../env/random.js'
-import type { Clock, Clocks } from '../../env/time/clock.js'
-import type { DynamicBrokerConfig } from '../config/dynamic-broker-config.js'
-import { FetchSession, type SessionPartition } from './fetch-session.js'
+import type { Random } from '../../env/random.ts'
+import type { Clock, Clocks } from '../../env/time/clock.ts'
+import type { DynamicBrokerConfig } from '../config/dynamic-broker-config.ts'
+import { FetchSession, type SessionPartition } from './fetch-session.ts'
 
 export const NO_SESSION_ID = 0
 

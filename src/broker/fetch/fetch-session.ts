@@ -1,11 +1,11 @@
-import { ErrorCode } from '../../protocol/errors.js'
+import { ErrorCode } from '../../protocol/errors.ts'
 import {
   type FetchedPartition,
   type FetchPartition,
   type FetchPartitionResponse,
   isRedirected,
-} from './fetch-partition.js'
-import { IdlePartitions } from './idle-partitions.js'
+} from './fetch-partition.ts'
+import { IdlePartitions } from './idle-partitions.ts'
 
 const UNKNOWN_OFFSET = -1
 const MAX_EPOCH = 0x7fffffff
@@ -42,12 +42,10 @@ export class SessionPartition implements FetchPartition {
   order = 0
   #highWatermark: number
   #logStartOffset: number
+  readonly key: string
 
-  constructor(
-    readonly key: string,
-    request: FetchPartition,
-    sent?: FetchPartitionResponse,
-  ) {
+  constructor(key: string, request: FetchPartition, sent?: FetchPartitionResponse) {
+    this.key = key
     this.topic = request.topic
     this.topicId = request.topicId
     this.partition = request.partition
@@ -96,14 +94,22 @@ export class FetchSession {
   /** Keyed by {@link partitionKey}, in read order. */
   readonly #partitions = new Map<string, SessionPartition>()
   #nextOrder = 0
+  readonly id: number
+  readonly usesTopicIds: boolean
+  readonly createdMs: number
+  readonly isFollower
 
   constructor(
-    readonly id: number,
-    readonly usesTopicIds: boolean,
-    readonly createdMs: number,
+    id: number,
+    usesTopicIds: boolean,
+    createdMs: number,
     partitions: Iterable<SessionPartition>,
-    readonly isFollower = false,
+    isFollower = false,
   ) {
+    this.id = id
+    this.usesTopicIds = usesTopicIds
+    this.createdMs = createdMs
+    this.isFollower = isFollower
     this.lastUsedMs = createdMs
     for (const partition of partitions) this.#append(partition)
   }

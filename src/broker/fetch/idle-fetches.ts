@@ -1,6 +1,6 @@
-import type { Clock } from '../../env/time/clock.js'
-import type { Peer } from '../../network/handler.js'
-import type { DynamicBrokerConfig } from '../config/dynamic-broker-config.js'
+import type { Clock } from '../../env/time/clock.ts'
+import type { Peer } from '../../network/handler.ts'
+import type { DynamicBrokerConfig } from '../config/dynamic-broker-config.ts'
 
 /** The wait grows to this many ms, so that idle consumers need little CPU time. */
 const LONGEST_WAIT_MS = 750
@@ -13,11 +13,13 @@ const GROWTH = 0.25
  */
 export class IdleFetches {
   readonly #idleSinceMs = new WeakMap<Peer, number>()
+  private readonly clock: Clock
+  private readonly config: DynamicBrokerConfig
 
-  constructor(
-    private readonly clock: Clock,
-    private readonly config: DynamicBrokerConfig,
-  ) {}
+  constructor(clock: Clock, config: DynamicBrokerConfig) {
+    this.clock = clock
+    this.config = config
+  }
 
   /** Returns the time in ms that a fetch may wait for records. */
   waitMs(peer: Peer, request: { readonly maxWaitMs: number; readonly minBytes: number }): number {

@@ -1,4 +1,4 @@
-import type { ReadPosition } from './read-position.js'
+import type { ReadPosition } from './read-position.ts'
 
 /** Everything apart from the partition itself that determines the result of a read. */
 export interface ReadConditions {
@@ -23,9 +23,12 @@ export class IdlePartitions<Entry extends { readonly order: number }> {
   readonly #idle = new Map<Entry, () => void>()
   /** Undefined while all partitions must stay active. */
   #conditions: ReadConditions | undefined
+  private readonly lastFetchMs: () => number
 
   /** @param lastFetchMs returns the time of the session's latest request on the pacing clock */
-  constructor(private readonly lastFetchMs: () => number) {}
+  constructor(lastFetchMs: () => number) {
+    this.lastFetchMs = lastFetchMs
+  }
 
   /** Number of idle partitions. */
   get size(): number {

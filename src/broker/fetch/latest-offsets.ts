@@ -1,17 +1,17 @@
-import { LATEST_VERSION } from '../../client/node-client.js'
+import { LATEST_VERSION } from '../../client/node-client.ts'
 import type {
   LatestOffset,
   LatestOffsets,
-} from '../../coordinator/group/share/offset-descriptions.js'
-import type { Logger } from '../../env/logger.js'
-import type { MetadataImage } from '../../metadata/image.js'
-import { failureFields } from '../../network/failure-fields.js'
-import { ErrorCode, KafkaError } from '../../protocol/errors.js'
-import { ListOffsetsRequest, ListOffsetsResponse } from '../../protocol/schema/list-offsets.js'
-import type { TopicPartition } from '../../protocol/topic-partition.js'
-import { groupBy } from '../../util/group-by.js'
-import type { OtherBrokers } from '../cluster/other-brokers.js'
-import type { ReplicaManager } from '../replica-manager.js'
+} from '../../coordinator/group/share/offset-descriptions.ts'
+import type { Logger } from '../../env/logger.ts'
+import type { MetadataImage } from '../../metadata/image.ts'
+import { failureFields } from '../../network/failure-fields.ts'
+import { ErrorCode, KafkaError } from '../../protocol/errors.ts'
+import { ListOffsetsRequest, ListOffsetsResponse } from '../../protocol/schema/list-offsets.ts'
+import type { TopicPartition } from '../../protocol/topic-partition.ts'
+import { groupBy } from '../../util/group-by.ts'
+import type { OtherBrokers } from '../cluster/other-brokers.ts'
+import type { ReplicaManager } from '../replica-manager.ts'
 
 const CONSUMER_REPLICA_ID = -1
 const LATEST = -1n
@@ -28,7 +28,11 @@ export interface LeadersLatestOffsetsOptions {
 
 /** Looks up the high watermarks of partitions on their leaders. */
 export class LeadersLatestOffsets implements LatestOffsets {
-  constructor(private readonly options: LeadersLatestOffsetsOptions) {}
+  private readonly options: LeadersLatestOffsetsOptions
+
+  constructor(options: LeadersLatestOffsetsOptions) {
+    this.options = options
+  }
 
   async of(partitions: readonly TopicPartition[]): Promise<readonly LatestOffset[]> {
     const byLeader = groupBy(partitions, (each) => this.#leaderOf(each))

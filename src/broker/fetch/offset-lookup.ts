@@ -1,6 +1,6 @@
-import { ErrorCode, KafkaError } from '../../protocol/errors.js'
-import type { Log, TimestampAndOffset } from '../../storage/log/log.js'
-import type { Partition } from '../partition.js'
+import { ErrorCode, KafkaError } from '../../protocol/errors.ts'
+import type { Log, TimestampAndOffset } from '../../storage/log/log.ts'
+import type { Partition } from '../partition.ts'
 
 /** The special negative timestamps of ListOffsets, with the first version that supports each. */
 const SPECIAL = {

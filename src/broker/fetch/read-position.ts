@@ -1,5 +1,5 @@
-import type { LogView, Partition } from '../partition.js'
-import type { FetchPartition, FetchPartitionResponse } from './fetch-partition.js'
+import type { LogView, Partition } from '../partition.ts'
+import type { FetchPartition, FetchPartitionResponse } from './fetch-partition.ts'
 
 /** A partition's state at the time of a read, from which a delayed fetch measures new data. */
 export interface ReadPosition {

@@ -1,10 +1,10 @@
-import { ErrorCode, KafkaError } from '../../protocol/errors.js'
+import { ErrorCode, KafkaError } from '../../protocol/errors.ts'
 import {
   type AclOperation,
   type Authorizer,
   ResourceType,
   type Subject,
-} from '../../security/authorizer.js'
+} from '../../security/authorizer.ts'
 
 /** @throws KafkaError GROUP_AUTHORIZATION_FAILED */
 export function requireGroup(

@@ -1,12 +1,12 @@
-import type { GroupPartitions } from '../../coordinator/group/group-partitions.js'
-import { OFFSETS_TOPIC } from '../../coordinator/group/offsets-topic.js'
-import type { Logger } from '../../env/logger.js'
-import type { MetadataDelta } from '../../metadata/delta.js'
-import type { MetadataImage } from '../../metadata/image.js'
-import type { MetadataPublisher } from '../../metadata/loader.js'
-import { CoordinatorPublisher } from '../coordinator-publisher.js'
-import type { ReplicaManager } from '../replica-manager.js'
-import type { AddPartitionsToTxnManager } from '../transactions/add-partitions-to-txn-manager.js'
+import type { GroupPartitions } from '../../coordinator/group/group-partitions.ts'
+import { OFFSETS_TOPIC } from '../../coordinator/group/offsets-topic.ts'
+import type { Logger } from '../../env/logger.ts'
+import type { MetadataDelta } from '../../metadata/delta.ts'
+import type { MetadataImage } from '../../metadata/image.ts'
+import type { MetadataPublisher } from '../../metadata/loader.ts'
+import { CoordinatorPublisher } from '../coordinator-publisher.ts'
+import type { ReplicaManager } from '../replica-manager.ts'
+import type { AddPartitionsToTxnManager } from '../transactions/add-partitions-to-txn-manager.ts'
 
 export interface GroupCoordinatorPublisherOptions {
   readonly nodeId: number
@@ -22,8 +22,10 @@ export interface GroupCoordinatorPublisherOptions {
  */
 export class GroupCoordinatorPublisher implements MetadataPublisher {
   readonly #leadership: CoordinatorPublisher
+  private readonly options: GroupCoordinatorPublisherOptions
 
-  constructor(private readonly options: GroupCoordinatorPublisherOptions) {
+  constructor(options: GroupCoordinatorPublisherOptions) {
+    this.options = options
     const { groups } = options
     this.#leadership = new CoordinatorPublisher({
       ...options,

@@ -1,7 +1,7 @@
-import type { RequestContext } from '../../network/handler.js'
-import { ErrorCode } from '../../protocol/errors.js'
-import { AclOperation, type Authorizer, ResourceType } from '../../security/authorizer.js'
-import { authorizedOperations } from '../authorized-operations.js'
+import type { RequestContext } from '../../network/handler.ts'
+import { ErrorCode } from '../../protocol/errors.ts'
+import { AclOperation, type Authorizer, ResourceType } from '../../security/authorizer.ts'
+import { authorizedOperations } from '../authorized-operations.ts'
 
 const { GROUP, TOPIC } = ResourceType
 

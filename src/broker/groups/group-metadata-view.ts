@@ -1,12 +1,16 @@
-import type { GroupMetadata, GroupTopic } from '../../coordinator/group/group-metadata.js'
-import { ConfigResourceType } from '../../metadata/config/resource.js'
-import type { MetadataImage } from '../../metadata/image.js'
-import type { TopicImage } from '../../metadata/topic.js'
+import type { GroupMetadata, GroupTopic } from '../../coordinator/group/group-metadata.ts'
+import { ConfigResourceType } from '../../metadata/config/resource.ts'
+import type { MetadataImage } from '../../metadata/image.ts'
+import type { TopicImage } from '../../metadata/topic.ts'
 
 /** The group coordinator's view of the cluster metadata (Kafka's `KRaftCoordinatorMetadataImage`). */
 export class GroupMetadataView implements GroupMetadata {
+  private readonly image: MetadataImage
+
   /** @param image a live view of the metadata */
-  constructor(private readonly image: MetadataImage) {}
+  constructor(image: MetadataImage) {
+    this.image = image
+  }
 
   get version(): number {
     return this.image.provenance.offset

@@ -1,11 +1,11 @@
-import type { MetadataImage } from '../../metadata/image.js'
-import { ErrorCode } from '../../protocol/errors.js'
+import type { MetadataImage } from '../../metadata/image.ts'
+import { ErrorCode } from '../../protocol/errors.ts'
 import {
   type AclOperation,
   type Authorizer,
   ResourceType,
   type Subject,
-} from '../../security/authorizer.js'
+} from '../../security/authorizer.ts'
 
 /** A topic in an offset request, identified by name or id depending on the version. */
 export interface RequestedTopic {
@@ -21,12 +21,17 @@ export interface FoundTopic {
 
 /** Resolves and authorizes the topics of one offset request. */
 export class GroupTopics {
-  constructor(
-    private readonly metadata: MetadataImage,
-    private readonly authorizer: Authorizer,
-    private readonly subject: Subject,
-    private readonly byId: boolean,
-  ) {}
+  private readonly metadata: MetadataImage
+  private readonly authorizer: Authorizer
+  private readonly subject: Subject
+  private readonly byId: boolean
+
+  constructor(metadata: MetadataImage, authorizer: Authorizer, subject: Subject, byId: boolean) {
+    this.metadata = metadata
+    this.authorizer = authorizer
+    this.subject = subject
+    this.byId = byId
+  }
 
   /** @returns a topic-level error code if the topic does not exist or access is denied */
   find(requested: RequestedTopic, operation: AclOperation): FoundTopic | ErrorCode {
@@ -79,8 +84,11 @@ interface TopicResult extends RequestedTopic {
 export class TopicResults {
   readonly topics: TopicResult[] = []
   readonly #byKey = new Map<string, TopicResult>()
+  private readonly byId: boolean
 
-  constructor(private readonly byId: boolean) {}
+  constructor(byId: boolean) {
+    this.byId = byId
+  }
 
   add(topic: RequestedTopic, partitions: readonly PartitionResult[]): void {
     if (partitions.length === 0) return

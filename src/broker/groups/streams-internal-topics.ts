@@ -1,11 +1,11 @@
-import type { InternalTopic } from '../../coordinator/group/streams/topology.js'
-import type { RequestContext } from '../../network/handler.js'
-import { errorText, KafkaError } from '../../protocol/errors.js'
+import type { InternalTopic } from '../../coordinator/group/streams/topology.ts'
+import type { RequestContext } from '../../network/handler.ts'
+import { errorText, KafkaError } from '../../protocol/errors.ts'
 import {
   type AutoTopicCreationServices,
   createTopics,
   topicOf,
-} from '../cluster/auto-topic-creation.js'
+} from '../cluster/auto-topic-creation.ts'
 
 /** Maximum number of cached creation failures. */
 const MAX_FAILURES = 1000
@@ -25,8 +25,11 @@ interface Failure {
 export class StreamsInternalTopics {
   readonly #inFlight = new Set<string>()
   readonly #failures = new Map<string, Failure>()
+  private readonly services: AutoTopicCreationServices
 
-  constructor(private readonly services: AutoTopicCreationServices) {}
+  constructor(services: AutoTopicCreationServices) {
+    this.services = services
+  }
 
   /** @param backoffMs how long a failure is cached */
   create(topics: readonly InternalTopic[], context: RequestContext, backoffMs: number): void {

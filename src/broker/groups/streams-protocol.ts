@@ -1,7 +1,7 @@
-import { STREAMS_VERSION } from '../../metadata/features.js'
-import type { MetadataImage } from '../../metadata/image.js'
-import { ErrorCode, KafkaError } from '../../protocol/errors.js'
-import type { DynamicBrokerConfig } from '../config/dynamic-broker-config.js'
+import { STREAMS_VERSION } from '../../metadata/features.ts'
+import type { MetadataImage } from '../../metadata/image.ts'
+import { ErrorCode, KafkaError } from '../../protocol/errors.ts'
+import type { DynamicBrokerConfig } from '../config/dynamic-broker-config.ts'
 
 /**
  * Checks that streams groups are enabled (Kafka's `KafkaApis.isStreamsGroupProtocolEnabled`).

@@ -1,12 +1,12 @@
-import { type ControllerResponse, OWN_REQUEST } from '../../controller/channel.js'
-import type { Logger } from '../../env/logger.js'
-import type { Clock } from '../../env/time/clock.js'
-import { LeaderRecoveryState } from '../../metadata/topic.js'
-import { ErrorCode, KafkaError } from '../../protocol/errors.js'
-import type { AlterPartitionRequest } from '../../protocol/schema/alter-partition.js'
-import type { ControllerLink } from '../cluster/controller-queue.js'
-import { ControllerQueue } from '../cluster/controller-queue.js'
-import type { ConfirmedIsr, IsrChange } from './leader-replicas.js'
+import { type ControllerResponse, OWN_REQUEST } from '../../controller/channel.ts'
+import type { Logger } from '../../env/logger.ts'
+import type { Clock } from '../../env/time/clock.ts'
+import { LeaderRecoveryState } from '../../metadata/topic.ts'
+import { ErrorCode, KafkaError } from '../../protocol/errors.ts'
+import type { AlterPartitionRequest } from '../../protocol/schema/alter-partition.ts'
+import type { ControllerLink } from '../cluster/controller-queue.ts'
+import { ControllerQueue } from '../cluster/controller-queue.ts'
+import type { ConfirmedIsr, IsrChange } from './leader-replicas.ts'
 
 const ALTER_VERSION = 3
 const RETRY_MS = 50

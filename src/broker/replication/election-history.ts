@@ -1,6 +1,6 @@
-import type { MetadataDelta } from '../../metadata/delta.js'
-import type { MetadataPublisher } from '../../metadata/loader.js'
-import { LeaderRecoveryState, NO_LEADER, type PartitionImage } from '../../metadata/topic.js'
+import type { MetadataDelta } from '../../metadata/delta.ts'
+import type { MetadataPublisher } from '../../metadata/loader.ts'
+import { LeaderRecoveryState, NO_LEADER, type PartitionImage } from '../../metadata/topic.ts'
 
 /**
  * Tracks since when each partition's leadership has only passed between in-sync replicas. A broker leaves the

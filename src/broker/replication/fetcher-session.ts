@@ -1,9 +1,9 @@
-import type { Input } from '../../protocol/codec/index.js'
-import { ErrorCode } from '../../protocol/errors.js'
-import type { FetchRequest, FetchResponse } from '../../protocol/schema/fetch.js'
-import { groupBy } from '../../util/group-by.js'
-import { INITIAL_EPOCH, nextEpoch } from '../fetch/fetch-session.js'
-import type { FetchPosition } from './followed-partition.js'
+import type { Input } from '../../protocol/codec/index.ts'
+import { ErrorCode } from '../../protocol/errors.ts'
+import type { FetchRequest, FetchResponse } from '../../protocol/schema/fetch.ts'
+import { groupBy } from '../../util/group-by.ts'
+import { INITIAL_EPOCH, nextEpoch } from '../fetch/fetch-session.ts'
+import type { FetchPosition } from './followed-partition.ts'
 
 /** A partition and the position to fetch it from. */
 export interface FetchTarget extends FetchPosition {

@@ -1,15 +1,15 @@
-import { ErrorCode, KafkaError } from '../../protocol/errors.js'
+import { ErrorCode, KafkaError } from '../../protocol/errors.ts'
 import {
   batchesOf,
   batchSize,
   isChecksumValid,
   partitionLeaderEpoch,
-} from '../../protocol/records/batch.js'
-import type { FetchResponse } from '../../protocol/schema/fetch.js'
-import { invariant } from '../../util/invariant.js'
-import type { Partition } from '../partition.js'
-import { divergingOffset, restartOffsetFor } from './follower-truncation.js'
-import type { TruncationGuard } from './truncation-guard.js'
+} from '../../protocol/records/batch.ts'
+import type { FetchResponse } from '../../protocol/schema/fetch.ts'
+import { invariant } from '../../util/invariant.ts'
+import type { Partition } from '../partition.ts'
+import { divergingOffset, restartOffsetFor } from './follower-truncation.ts'
+import type { TruncationGuard } from './truncation-guard.ts'
 
 /**
  * A fetch offset after the end of any log. The leader responds with the end offset of the follower's last
@@ -46,11 +46,12 @@ export class FollowedPartition {
   #lag: number | undefined
   /** Whether the leader's epochs are known to require no further truncation. */
   #isTruncated = false
+  readonly partition: Partition
+  private readonly guard: TruncationGuard
 
-  constructor(
-    readonly partition: Partition,
-    private readonly guard: TruncationGuard,
-  ) {
+  constructor(partition: Partition, guard: TruncationGuard) {
+    this.partition = partition
+    this.guard = guard
     this.leaderEpoch = partition.leaderEpoch
     if (partition.isInIsr || !guard.needsComparison(partition)) guard.markCompared(partition)
   }

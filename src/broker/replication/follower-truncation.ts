@@ -1,5 +1,5 @@
-import { baseOffset, nextOffset } from '../../protocol/records/batch.js'
-import type { Log } from '../../storage/log/log.js'
+import { baseOffset, nextOffset } from '../../protocol/records/batch.ts'
+import type { Log } from '../../storage/log/log.ts'
 
 // Operations on a log that replicates another, on a different broker or in a different directory.
 

@@ -8,8 +8,8 @@ import {
   maxTimestamp,
   partitionLeaderEpoch,
   recordsCount,
-} from '../../protocol/records/batch.js'
-import type { Log } from '../../storage/log/log.js'
+} from '../../protocol/records/batch.ts'
+import type { Log } from '../../storage/log/log.ts'
 
 /**
  * Returns whether the leader has another batch in the place of a follower's last one, although their leader

@@ -1,7 +1,7 @@
-import type { BrokerRegistration } from '../../metadata/cluster.js'
-import type { PartitionImage } from '../../metadata/topic.js'
-import { ErrorCode } from '../../protocol/errors.js'
-import { invariant } from '../../util/invariant.js'
+import type { BrokerRegistration } from '../../metadata/cluster.ts'
+import type { PartitionImage } from '../../metadata/topic.ts'
+import { ErrorCode } from '../../protocol/errors.ts'
+import { invariant } from '../../util/invariant.ts'
 import {
   afterFetch,
   atNewEpoch,
@@ -9,7 +9,7 @@ import {
   type FollowerProgress,
   isCaughtUp,
   NEVER_FETCHED,
-} from './follower-progress.js'
+} from './follower-progress.ts'
 
 /** An ISR that the leader proposes to the controller. */
 export interface IsrChange {
@@ -76,8 +76,11 @@ export class LeaderReplicas {
   #isr: readonly number[] = []
   #change: IsrChange | undefined
   #followers = new Map<number, FollowerProgress>()
+  private readonly options: LeaderReplicasOptions
 
-  constructor(private readonly options: LeaderReplicasOptions) {}
+  constructor(options: LeaderReplicasOptions) {
+    this.options = options
+  }
 
   /** The leader epoch since which no other broker can have been the leader. */
   get firstEpoch(): number {

@@ -1,13 +1,16 @@
-import type { FetchPartitionResponse } from '../fetch/fetch-partition.js'
-import type { Partition } from '../partition.js'
-import type { ReplicationQuota } from './replication-quota.js'
+import type { FetchPartitionResponse } from '../fetch/fetch-partition.ts'
+import type { Partition } from '../partition.ts'
+import type { ReplicationQuota } from './replication-quota.ts'
 
 /** Throttles a follower's replication of the partitions that this broker leads (KIP-73). */
 export class LeaderThrottle {
-  constructor(
-    private readonly quota: ReplicationQuota,
-    private readonly followerId: number,
-  ) {}
+  private readonly quota: ReplicationQuota
+  private readonly followerId: number
+
+  constructor(quota: ReplicationQuota, followerId: number) {
+    this.quota = quota
+    this.followerId = followerId
+  }
 
   /** An in-sync follower is never throttled, because it would drop out of the ISR. */
   shouldThrottle(partition: Partition): boolean {

@@ -1,18 +1,18 @@
-import type { Clock } from '../../env/time/clock.js'
-import type { PartitionImage } from '../../metadata/topic.js'
-import { ErrorCode, KafkaError } from '../../protocol/errors.js'
-import type { Log } from '../../storage/log/log.js'
-import type { ChangeWatchers } from '../change-watchers.js'
-import type { TopicSettings } from '../config/topic-settings.js'
-import type { FetchPartition } from '../fetch/fetch-partition.js'
-import type { IsrOwner } from './alter-partition-manager.js'
+import type { Clock } from '../../env/time/clock.ts'
+import type { PartitionImage } from '../../metadata/topic.ts'
+import { ErrorCode, KafkaError } from '../../protocol/errors.ts'
+import type { Log } from '../../storage/log/log.ts'
+import type { ChangeWatchers } from '../change-watchers.ts'
+import type { TopicSettings } from '../config/topic-settings.ts'
+import type { FetchPartition } from '../fetch/fetch-partition.ts'
+import type { IsrOwner } from './alter-partition-manager.ts'
 import {
   type ConfirmedIsr,
   type IsrChange,
   LeaderReplicas,
   type LeaderReplicasOptions,
   type ReadableFollower,
-} from './leader-replicas.js'
+} from './leader-replicas.ts'
 
 /** A broker that sends replica fetches. */
 export interface Follower {

@@ -1,10 +1,10 @@
-import type { Clock } from '../../env/time/clock.js'
-import { ErrorCode, KafkaError } from '../../protocol/errors.js'
-import type { Log, LogSlice } from '../../storage/log/log.js'
-import { completed } from '../../util/completed.js'
-import type { Partition } from '../partition.js'
-import { divergingOffset, restartOffsetFor } from './follower-truncation.js'
-import type { ReplicationQuota } from './replication-quota.js'
+import type { Clock } from '../../env/time/clock.ts'
+import { ErrorCode, KafkaError } from '../../protocol/errors.ts'
+import type { Log, LogSlice } from '../../storage/log/log.ts'
+import { completed } from '../../util/completed.ts'
+import type { Partition } from '../partition.ts'
+import { divergingOffset, restartOffsetFor } from './follower-truncation.ts'
+import type { ReplicationQuota } from './replication-quota.ts'
 
 /** Interval for checking whether there are new records or the throttle has ended. */
 const CHECK_MS = 100
@@ -44,12 +44,15 @@ export class LogMove {
   #isCancelled = false
   #hasCaughtUp = false
   #wake: () => void = () => {}
+  private readonly partition: Partition
+  private readonly copy: Log
+  private readonly options: LogMoveOptions
 
-  constructor(
-    private readonly partition: Partition,
-    private readonly copy: Log,
-    private readonly options: LogMoveOptions,
-  ) {}
+  constructor(partition: Partition, copy: Log, options: LogMoveOptions) {
+    this.partition = partition
+    this.copy = copy
+    this.options = options
+  }
 
   /** Whether the new directory has been or is being reported to the controller. */
   get hasCaughtUp(): boolean {

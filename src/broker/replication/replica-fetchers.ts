@@ -1,9 +1,9 @@
-import type { NodeClients } from '../../client/node-clients.js'
-import { withFields } from '../../env/logger.js'
-import { type NetworkAddress, NetworkError } from '../../env/net/network.js'
-import { topicPartitionHashCode } from '../../protocol/java/hash.js'
-import type { Partition } from '../partition.js'
-import { ReplicaFetcher, type ReplicaFetcherOptions } from './replica-fetcher.js'
+import type { NodeClients } from '../../client/node-clients.ts'
+import { withFields } from '../../env/logger.ts'
+import { type NetworkAddress, NetworkError } from '../../env/net/network.ts'
+import { topicPartitionHashCode } from '../../protocol/java/hash.ts'
+import type { Partition } from '../partition.ts'
+import { ReplicaFetcher, type ReplicaFetcherOptions } from './replica-fetcher.ts'
 
 export interface ReplicaFetchersOptions extends Omit<ReplicaFetcherOptions, 'leader'> {
   /** Dedicated clients, because other requests would queue behind long-polling fetches. */
@@ -30,8 +30,11 @@ export class ReplicaFetchers {
   #waiting: Set<Partition> | undefined = new Set()
 
   #isClosed = false
+  private readonly options: ReplicaFetchersOptions
 
-  constructor(private readonly options: ReplicaFetchersOptions) {}
+  constructor(options: ReplicaFetchersOptions) {
+    this.options = options
+  }
 
   start(): void {
     const waiting = this.#waiting ?? []

@@ -1,13 +1,13 @@
-import { LATEST_VERSION, type RequestClient } from '../../client/node-client.js'
-import { type Clock, pause } from '../../env/time/clock.js'
-import { NO_LEADER } from '../../metadata/topic.js'
-import { ListOffsetsRequest, ListOffsetsResponse } from '../../protocol/schema/list-offsets.js'
-import { MetadataRequest, MetadataResponse } from '../../protocol/schema/metadata.js'
-import { partitionName } from '../../protocol/topic-partition.js'
-import { groupBy } from '../../util/group-by.js'
-import type { OtherBrokers } from '../cluster/other-brokers.js'
-import type { Partition } from '../partition.js'
-import type { ReplicaManager } from '../replica-manager.js'
+import { LATEST_VERSION, type RequestClient } from '../../client/node-client.ts'
+import { type Clock, pause } from '../../env/time/clock.ts'
+import { NO_LEADER } from '../../metadata/topic.ts'
+import { ListOffsetsRequest, ListOffsetsResponse } from '../../protocol/schema/list-offsets.ts'
+import { MetadataRequest, MetadataResponse } from '../../protocol/schema/metadata.ts'
+import { partitionName } from '../../protocol/topic-partition.ts'
+import { groupBy } from '../../util/group-by.ts'
+import type { OtherBrokers } from '../cluster/other-brokers.ts'
+import type { Partition } from '../partition.ts'
+import type { ReplicaManager } from '../replica-manager.ts'
 
 /** Maximum wait in ms before leadership moves. It spans a follower's default backoff and long poll. */
 const MAX_LEADING_MS = 2000
@@ -27,15 +27,26 @@ export class ReplicationDrain {
   readonly #leaderEndOffsets = new Map<string, number>()
   /** The leaders with a query in flight or a failed query. */
   readonly #queriedLeaders = new Set<number>()
+  private readonly replicas: ReplicaManager
+  private readonly brokers: OtherBrokers
+  private readonly nodeId: number
+  private readonly clock: Clock
+  /** Shortens a timeout in ms to the deadline of the whole shutdown. */
+  private readonly limitWait: (timeoutMs: number) => number
 
   constructor(
-    private readonly replicas: ReplicaManager,
-    private readonly brokers: OtherBrokers,
-    private readonly nodeId: number,
-    private readonly clock: Clock,
-    /** Shortens a timeout in ms to the deadline of the whole shutdown. */
-    private readonly limitWait: (timeoutMs: number) => number,
-  ) {}
+    replicas: ReplicaManager,
+    brokers: OtherBrokers,
+    nodeId: number,
+    clock: Clock,
+    limitWait: (timeoutMs: number) => number,
+  ) {
+    this.replicas = replicas
+    this.brokers = brokers
+    this.nodeId = nodeId
+    this.clock = clock
+    this.limitWait = limitWait
+  }
 
   /** Rejects further appends, and waits for the followers. Call it before leadership moves. */
   finishLeading(): Promise<void> {

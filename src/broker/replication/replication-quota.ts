@@ -1,5 +1,5 @@
-import type { Clock } from '../../env/time/clock.js'
-import type { DynamicBrokerConfig } from '../config/dynamic-broker-config.js'
+import type { Clock } from '../../env/time/clock.ts'
+import type { DynamicBrokerConfig } from '../config/dynamic-broker-config.ts'
 
 export interface QuotaLimits {
   readonly maxBytesPerSecond: number
@@ -12,15 +12,17 @@ export interface QuotaLimits {
 export class ReplicationQuota {
   /** Oldest first. */
   readonly #samples: { readonly sinceMs: number; bytes: number }[] = []
+  private readonly clock: Clock
+  private readonly limits: () => QuotaLimits
 
   /**
    * @param clock the pacing clock
    * @param limits called on each use, so that they can change
    */
-  constructor(
-    private readonly clock: Clock,
-    private readonly limits: () => QuotaLimits,
-  ) {}
+  constructor(clock: Clock, limits: () => QuotaLimits) {
+    this.clock = clock
+    this.limits = limits
+  }
 
   get isExceeded(): boolean {
     const { maxBytesPerSecond, sampleMs } = this.limits()

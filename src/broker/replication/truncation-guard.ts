@@ -1,10 +1,10 @@
-import type { Logger } from '../../env/logger.js'
-import type { Log } from '../../storage/log/log.js'
-import { samsaCommand, shellQuote } from '../../util/shell-quote.js'
-import { isInternalTopic } from '../internal-topic.js'
-import type { Partition } from '../partition.js'
-import type { ElectionHistory } from './election-history.js'
-import { hasOtherLastBatch } from './last-batch-check.js'
+import type { Logger } from '../../env/logger.ts'
+import type { Log } from '../../storage/log/log.ts'
+import { samsaCommand, shellQuote } from '../../util/shell-quote.ts'
+import { isInternalTopic } from '../internal-topic.ts'
+import type { Partition } from '../partition.ts'
+import type { ElectionHistory } from './election-history.ts'
+import { hasOtherLastBatch } from './last-batch-check.ts'
 
 /** A leader that has copied a compacted log lacks the epochs of the removed records, which looks like a divergence. */
 const COMPACTION_NOTE =
@@ -30,8 +30,11 @@ export class TruncationGuard {
 
   /** The logs that have been in sync, or compared with a leader's, since this process opened them. */
   readonly #compared = new WeakSet<Log>()
+  private readonly options: TruncationGuardOptions
 
-  constructor(private readonly options: TruncationGuardOptions) {}
+  constructor(options: TruncationGuardOptions) {
+    this.options = options
+  }
 
   /** Returns whether a follower must first fetch its own last batch, for {@link compareLastBatch}. */
   needsComparison({ log }: Partition): boolean {

@@ -1,9 +1,9 @@
-import type { RequestContext } from '../../network/handler.js'
-import { ErrorCode, KafkaError } from '../../protocol/errors.js'
-import type { ShareAcknowledgeRequest } from '../../protocol/schema/share-acknowledge.js'
-import { type AcknowledgedBatch, AcknowledgeType } from './in-flight-records.js'
-import { requireReadable, type ShareAccess, type ShareMember } from './share-access.js'
-import type { SessionPartitionId } from './share-sessions.js'
+import type { RequestContext } from '../../network/handler.ts'
+import { ErrorCode, KafkaError } from '../../protocol/errors.ts'
+import type { ShareAcknowledgeRequest } from '../../protocol/schema/share-acknowledge.ts'
+import { type AcknowledgedBatch, AcknowledgeType } from './in-flight-records.ts'
+import { requireReadable, type ShareAccess, type ShareMember } from './share-access.ts'
+import type { SessionPartitionId } from './share-sessions.ts'
 
 /** First version that supports lock renewal (KIP-1222). */
 export const VERSION_WITH_RENEWAL = 2

@@ -1,4 +1,4 @@
-import { type OffsetRange, RecordState, type Run, type RunList } from './run-list.js'
+import { type OffsetRange, RecordState, type Run, type RunList } from './run-list.ts'
 
 /** Lowest delivery count at which redelivery is throttled, regardless of the delivery limit. */
 const MIN_THROTTLED_COUNT = 2
@@ -35,13 +35,15 @@ export interface AcquiredRecords extends OffsetRange {
 export class RecordAcquirer {
   readonly acquired: AcquiredRecords[] = []
   readonly #throttledCount: number
+  private readonly runs: RunList
+  private readonly request: Acquisition
+  /** Number of records that may still be acquired. */
+  remaining: number
 
-  constructor(
-    private readonly runs: RunList,
-    private readonly request: Acquisition,
-    /** Number of records that may still be acquired. */
-    public remaining: number,
-  ) {
+  constructor(runs: RunList, request: Acquisition, remaining: number) {
+    this.runs = runs
+    this.request = request
+    this.remaining = remaining
     this.#throttledCount = Math.max(MIN_THROTTLED_COUNT, Math.ceil(request.maxDeliveryCount / 2))
   }
 

@@ -1,20 +1,20 @@
-import { isRetriablePartitionError, retry } from '../../client/retry.js'
-import { type ControllerChannel, OWN_REQUEST } from '../../controller/channel.js'
-import type { Logger } from '../../env/logger.js'
-import type { Clocks } from '../../env/time/clock.js'
-import { ConfigResourceType } from '../../metadata/config/resource.js'
-import type { TopicConfig } from '../../metadata/config/topic-config.js'
-import type { MetadataImage } from '../../metadata/image.js'
-import { ErrorCode, KafkaError, requireNone } from '../../protocol/errors.js'
-import { ProduceRequest, ProduceResponse } from '../../protocol/schema/produce.js'
-import type { OtherBrokers } from '../cluster/other-brokers.js'
-import type { DynamicBrokerConfig } from '../config/dynamic-broker-config.js'
-import type { ReplicaManager } from '../replica-manager.js'
+import { isRetriablePartitionError, retry } from '../../client/retry.ts'
+import { type ControllerChannel, OWN_REQUEST } from '../../controller/channel.ts'
+import type { Logger } from '../../env/logger.ts'
+import type { Clocks } from '../../env/time/clock.ts'
+import { ConfigResourceType } from '../../metadata/config/resource.ts'
+import type { TopicConfig } from '../../metadata/config/topic-config.ts'
+import type { MetadataImage } from '../../metadata/image.ts'
+import { ErrorCode, KafkaError, requireNone } from '../../protocol/errors.ts'
+import { ProduceRequest, ProduceResponse } from '../../protocol/schema/produce.ts'
+import type { OtherBrokers } from '../cluster/other-brokers.ts'
+import type { DynamicBrokerConfig } from '../config/dynamic-broker-config.ts'
+import type { ReplicaManager } from '../replica-manager.ts'
 import {
   type DeadLetterSource,
   type DeadLetters,
   deadLetterBatches,
-} from './dead-letter-records.js'
+} from './dead-letter-records.ts'
 
 export interface DeadLetterQueueOptions {
   readonly nodeId: number
@@ -43,8 +43,11 @@ const BACKOFF_MS = 200
  */
 export class DeadLetterQueue {
   #isClosed = false
+  private readonly options: DeadLetterQueueOptions
 
-  constructor(private readonly options: DeadLetterQueueOptions) {}
+  constructor(options: DeadLetterQueueOptions) {
+    this.options = options
+  }
 
   /**
    * Appends one record for each offset. As in Kafka, a failure is logged and does not hold up the group.

@@ -1,10 +1,10 @@
-import { KafkaError } from '../../protocol/errors.js'
-import { batchSize, HEADER_SIZE, lastOffset } from '../../protocol/records/batch.js'
-import { buildBatch, type RecordInput } from '../../protocol/records/builder.js'
-import { MAX_BUFFERED_BYTES } from '../../protocol/records/compression.js'
-import { type LogRecord, recordsOf } from '../../protocol/records/record.js'
-import type { Partition } from '../partition.js'
-import type { OffsetRange } from './run-list.js'
+import { KafkaError } from '../../protocol/errors.ts'
+import { batchSize, HEADER_SIZE, lastOffset } from '../../protocol/records/batch.ts'
+import { buildBatch, type RecordInput } from '../../protocol/records/builder.ts'
+import { MAX_BUFFERED_BYTES } from '../../protocol/records/compression.ts'
+import { type LogRecord, recordsOf } from '../../protocol/records/record.ts'
+import type { Partition } from '../partition.ts'
+import type { OffsetRange } from './run-list.ts'
 
 /** Records that a share group gives up on. */
 export interface DeadLetters extends OffsetRange {
@@ -88,8 +88,11 @@ class OriginalRecords {
   #batches: Buffer = Buffer.alloc(0)
   #records = new Map<number, LogRecord>()
   #lastOffset = -1
+  private readonly replica: Partition
 
-  constructor(private readonly replica: Partition) {}
+  constructor(replica: Partition) {
+    this.replica = replica
+  }
 
   async at(offset: number): Promise<LogRecord | undefined> {
     try {

@@ -6,10 +6,10 @@ import {
   isTransactional,
   lastOffset,
   producerId,
-} from '../../protocol/records/batch.js'
-import { ControlRecordType, controlRecordType } from '../../protocol/records/control-records.js'
-import { recordsOf } from '../../protocol/records/record.js'
-import type { OffsetRange } from './run-list.js'
+} from '../../protocol/records/batch.ts'
+import { ControlRecordType, controlRecordType } from '../../protocol/records/control-records.ts'
+import { recordsOf } from '../../protocol/records/record.ts'
+import type { OffsetRange } from './run-list.ts'
 
 export interface FetchedBatch extends OffsetRange {
   /** Position of its first byte. */

@@ -1,7 +1,7 @@
-import type { ShareStateBatch } from '../../coordinator/share/persister.js'
-import { ErrorCode, KafkaError } from '../../protocol/errors.js'
-import { type AcquiredRecords, type Acquisition, RecordAcquirer } from './acquisition.js'
-import { type OffsetRange, RecordState, Run, RunList } from './run-list.js'
+import type { ShareStateBatch } from '../../coordinator/share/persister.ts'
+import { ErrorCode, KafkaError } from '../../protocol/errors.ts'
+import { type AcquiredRecords, type Acquisition, RecordAcquirer } from './acquisition.ts'
+import { type OffsetRange, RecordState, Run, RunList } from './run-list.ts'
 
 /** Kafka's `AcknowledgeType`. */
 export const AcknowledgeType = { GAP: 0, ACCEPT: 1, RELEASE: 2, REJECT: 3, RENEW: 4 } as const

@@ -32,14 +32,17 @@ export class Run implements OffsetRange {
     /** Whether any of them has been delivered. */
     readonly isDelivered: boolean
   }
+  firstOffset: number
+  lastOffset: number
+  state: RecordState
+  deliveryCount: number
 
   /** @param deliveryCount 0 if never delivered */
-  constructor(
-    public firstOffset: number,
-    public lastOffset: number,
-    public state: RecordState,
-    public deliveryCount: number,
-  ) {
+  constructor(firstOffset: number, lastOffset: number, state: RecordState, deliveryCount: number) {
+    this.firstOffset = firstOffset
+    this.lastOffset = lastOffset
+    this.state = state
+    this.deliveryCount = deliveryCount
     this.batch = { length: this.length, isDelivered: deliveryCount > 0 }
   }
 

@@ -1,11 +1,11 @@
-import { SHARE_VERSION } from '../../metadata/features.js'
-import type { MetadataImage } from '../../metadata/image.js'
-import type { RequestContext } from '../../network/handler.js'
-import { ErrorCode, KafkaError } from '../../protocol/errors.js'
-import { AclOperation, type Authorizer, ResourceType } from '../../security/authorizer.js'
-import { requireGroup } from '../groups/group-access.js'
-import type { SharePartitions, TopicIdPartition } from './share-partitions.js'
-import type { SessionPartitionId, ShareSession, ShareSessions } from './share-sessions.js'
+import { SHARE_VERSION } from '../../metadata/features.ts'
+import type { MetadataImage } from '../../metadata/image.ts'
+import type { RequestContext } from '../../network/handler.ts'
+import { ErrorCode, KafkaError } from '../../protocol/errors.ts'
+import { AclOperation, type Authorizer, ResourceType } from '../../security/authorizer.ts'
+import { requireGroup } from '../groups/group-access.ts'
+import type { SharePartitions, TopicIdPartition } from './share-partitions.ts'
+import type { SessionPartitionId, ShareSession, ShareSessions } from './share-sessions.ts'
 
 const MAX_MEMBER_ID_LENGTH = 36
 

@@ -1,4 +1,4 @@
-import { LATEST_VERSION } from '../../client/node-client.js'
+import { LATEST_VERSION } from '../../client/node-client.ts'
 import type {
   SharePartitionId,
   SharePersisted,
@@ -8,37 +8,37 @@ import type {
   ShareStateToInitialize,
   ShareStateToRead,
   ShareStateToWrite,
-} from '../../coordinator/share/persister.js'
-import type { ShareCoordinator } from '../../coordinator/share/share-coordinator.js'
-import { SHARE_STATE_TOPIC } from '../../coordinator/share/share-coordinator-config.js'
-import { coordinatorKey } from '../../coordinator/share/share-partition-key.js'
-import type { Logger } from '../../env/logger.js'
-import type { Clock, Timer } from '../../env/time/clock.js'
-import type { MetadataImage } from '../../metadata/image.js'
-import type { AnyMessage } from '../../protocol/codec/index.js'
-import { ErrorCode, errorText, KafkaError } from '../../protocol/errors.js'
+} from '../../coordinator/share/persister.ts'
+import type { ShareCoordinator } from '../../coordinator/share/share-coordinator.ts'
+import { SHARE_STATE_TOPIC } from '../../coordinator/share/share-coordinator-config.ts'
+import { coordinatorKey } from '../../coordinator/share/share-partition-key.ts'
+import type { Logger } from '../../env/logger.ts'
+import type { Clock, Timer } from '../../env/time/clock.ts'
+import type { MetadataImage } from '../../metadata/image.ts'
+import type { AnyMessage } from '../../protocol/codec/index.ts'
+import { ErrorCode, errorText, KafkaError } from '../../protocol/errors.ts'
 import {
   DeleteShareGroupStateRequest,
   DeleteShareGroupStateResponse,
-} from '../../protocol/schema/delete-share-group-state.js'
+} from '../../protocol/schema/delete-share-group-state.ts'
 import {
   InitializeShareGroupStateRequest,
   InitializeShareGroupStateResponse,
-} from '../../protocol/schema/initialize-share-group-state.js'
+} from '../../protocol/schema/initialize-share-group-state.ts'
 import {
   ReadShareGroupStateRequest,
   ReadShareGroupStateResponse,
-} from '../../protocol/schema/read-share-group-state.js'
+} from '../../protocol/schema/read-share-group-state.ts'
 import {
   ReadShareGroupStateSummaryRequest,
   ReadShareGroupStateSummaryResponse,
-} from '../../protocol/schema/read-share-group-state-summary.js'
+} from '../../protocol/schema/read-share-group-state-summary.ts'
 import {
   WriteShareGroupStateRequest,
   WriteShareGroupStateResponse,
-} from '../../protocol/schema/write-share-group-state.js'
-import { BrokerQueues, type Queued } from '../cluster/broker-queues.js'
-import type { OtherBrokers } from '../cluster/other-brokers.js'
+} from '../../protocol/schema/write-share-group-state.ts'
+import { BrokerQueues, type Queued } from '../cluster/broker-queues.ts'
+import type { OtherBrokers } from '../cluster/other-brokers.ts'
 
 /** The request and response schemas of each persister method. */
 const APIS = {
@@ -93,8 +93,11 @@ export class ShareCoordinators implements SharePersister {
   readonly #pauses = new Map<Timer, () => void>()
   #creation: Promise<void> | undefined
   #isClosed = false
+  private readonly options: ShareCoordinatorsOptions
 
-  constructor(private readonly options: ShareCoordinatorsOptions) {}
+  constructor(options: ShareCoordinatorsOptions) {
+    this.options = options
+  }
 
   initialize(groupId: string, partitions: readonly ShareStateToInitialize[]) {
     return this.#all<SharePersisted>('initialize', groupId, partitions)

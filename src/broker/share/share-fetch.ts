@@ -1,16 +1,16 @@
-import type { Clock } from '../../env/time/clock.js'
-import type { RequestContext } from '../../network/handler.js'
-import { ErrorCode, KafkaError } from '../../protocol/errors.js'
-import type { FetchMemory } from '../fetch/fetch-memory.js'
-import type { FetchPartition } from '../fetch/fetch-partition.js'
-import { type FetchedData, FetchReader, type FetchReaderServices } from '../fetch/fetch-reader.js'
-import type { Partition } from '../partition.js'
-import { type FetchIsolation, viewOf } from '../partition.js'
-import type { DelayedOperation } from '../purgatory.js'
-import type { AcquiredRecords } from './acquisition.js'
-import { abortedBatches, batchesIn, sliceOf } from './fetched-batches.js'
-import type { SharePartition } from './share-partition.js'
-import type { SharePartitions, TopicIdPartition } from './share-partitions.js'
+import type { Clock } from '../../env/time/clock.ts'
+import type { RequestContext } from '../../network/handler.ts'
+import { ErrorCode, KafkaError } from '../../protocol/errors.ts'
+import type { FetchMemory } from '../fetch/fetch-memory.ts'
+import type { FetchPartition } from '../fetch/fetch-partition.ts'
+import { type FetchedData, FetchReader, type FetchReaderServices } from '../fetch/fetch-reader.ts'
+import type { Partition } from '../partition.ts'
+import { type FetchIsolation, viewOf } from '../partition.ts'
+import type { DelayedOperation } from '../purgatory.ts'
+import type { AcquiredRecords } from './acquisition.ts'
+import { abortedBatches, batchesIn, sliceOf } from './fetched-batches.ts'
+import type { SharePartition } from './share-partition.ts'
+import type { SharePartitions, TopicIdPartition } from './share-partitions.ts'
 
 /** Reads that may lose the race to other members before an empty response is returned. */
 const MAX_EMPTY_READS = 10
@@ -64,12 +64,19 @@ export class ShareFetch implements DelayedOperation<Partition> {
   readonly #failed: SharedRecords[] = []
   #proceed = (): void => {}
   #isExpired = false
+  private readonly services: ShareFetchServices
+  private readonly params: ShareFetchParams
+  private readonly context: Pick<RequestContext, 'peer' | 'fetchControl'>
 
   constructor(
-    private readonly services: ShareFetchServices,
-    private readonly params: ShareFetchParams,
-    private readonly context: Pick<RequestContext, 'peer' | 'fetchControl'>,
-  ) {}
+    services: ShareFetchServices,
+    params: ShareFetchParams,
+    context: Pick<RequestContext, 'peer' | 'fetchControl'>,
+  ) {
+    this.services = services
+    this.params = params
+    this.context = context
+  }
 
   async run(): Promise<ShareFetched> {
     const { maxRecords, maxBytes, maxWaitMs, partitions } = this.params

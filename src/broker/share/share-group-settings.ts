@@ -1,12 +1,12 @@
-import { javaTrim } from '../../metadata/config/java-text.js'
-import { ConfigResourceType } from '../../metadata/config/resource.js'
-import { offsetResetDurationMs } from '../../metadata/config/validators.js'
-import { SHARE_VERSION } from '../../metadata/features.js'
-import type { MetadataImage } from '../../metadata/image.js'
-import type { DynamicBrokerConfig } from '../config/dynamic-broker-config.js'
-import type { OffsetLookup } from '../fetch/offset-lookup.js'
-import type { FetchIsolation } from '../partition.js'
-import type { SharePartitionSettings } from './share-partition.js'
+import { javaTrim } from '../../metadata/config/java-text.ts'
+import { ConfigResourceType } from '../../metadata/config/resource.ts'
+import { offsetResetDurationMs } from '../../metadata/config/validators.ts'
+import { SHARE_VERSION } from '../../metadata/features.ts'
+import type { MetadataImage } from '../../metadata/image.ts'
+import type { DynamicBrokerConfig } from '../config/dynamic-broker-config.ts'
+import type { OffsetLookup } from '../fetch/offset-lookup.ts'
+import type { FetchIsolation } from '../partition.ts'
+import type { SharePartitionSettings } from './share-partition.ts'
 
 /** The first `share.version` with dead-letter topics (KIP-1191). */
 const VERSION_WITH_DEAD_LETTERS = 2
@@ -18,11 +18,15 @@ type Limited = 'delivery.count.limit' | 'partition.max.record.locks' | 'record.l
  * limits, or the broker's defaults (Kafka's `ShareGroupConfigProvider`).
  */
 export class ShareGroupSettings implements SharePartitionSettings {
-  constructor(
-    private readonly groupId: string,
-    private readonly metadata: MetadataImage,
-    private readonly config: DynamicBrokerConfig,
-  ) {}
+  private readonly groupId: string
+  private readonly metadata: MetadataImage
+  private readonly config: DynamicBrokerConfig
+
+  constructor(groupId: string, metadata: MetadataImage, config: DynamicBrokerConfig) {
+    this.groupId = groupId
+    this.metadata = metadata
+    this.config = config
+  }
 
   get maxDeliveryCount(): number {
     return this.#clamped('delivery.count.limit')

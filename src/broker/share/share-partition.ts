@@ -2,19 +2,19 @@ import type {
   SharePersisted,
   SharePersister,
   ShareStateRead,
-} from '../../coordinator/share/persister.js'
-import { NO_START_OFFSET } from '../../coordinator/share/persister.js'
-import type { Clock, Timer } from '../../env/time/clock.js'
-import { ErrorCode, KafkaError } from '../../protocol/errors.js'
-import type { AcquiredRecords, Acquisition } from './acquisition.js'
-import type { DeadLetters } from './dead-letter-records.js'
+} from '../../coordinator/share/persister.ts'
+import { NO_START_OFFSET } from '../../coordinator/share/persister.ts'
+import type { Clock, Timer } from '../../env/time/clock.ts'
+import { ErrorCode, KafkaError } from '../../protocol/errors.ts'
+import type { AcquiredRecords, Acquisition } from './acquisition.ts'
+import type { DeadLetters } from './dead-letter-records.ts'
 import {
   type AcknowledgedBatch,
   type DeliveryTerms,
   InFlightRecords,
   type ShareProgress,
-} from './in-flight-records.js'
-import { type OffsetRange, RecordState, type Run } from './run-list.js'
+} from './in-flight-records.ts'
+import { type OffsetRange, RecordState, type Run } from './run-list.ts'
 
 /** A share group's settings. They are dynamic, so they are read on each use. */
 export interface SharePartitionSettings extends DeliveryTerms {
@@ -69,8 +69,11 @@ export class SharePartition {
   #expiredCount = 0
   /** The last write to the dead-letter topic. Writes run one at a time. */
   #archiving = Promise.resolve()
+  private readonly options: SharePartitionOptions
 
-  constructor(private readonly options: SharePartitionOptions) {}
+  constructor(options: SharePartitionOptions) {
+    this.options = options
+  }
 
   get id(): Pick<SharePartitionOptions, 'groupId' | 'topicId' | 'partition'> {
     return this.options

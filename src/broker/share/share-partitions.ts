@@ -1,16 +1,16 @@
-import { NO_START_OFFSET, type SharePersister } from '../../coordinator/share/persister.js'
-import type { Clocks } from '../../env/time/clock.js'
-import type { MetadataImage } from '../../metadata/image.js'
-import { ErrorCode, errorText, KafkaError } from '../../protocol/errors.js'
-import type { DynamicBrokerConfig } from '../config/dynamic-broker-config.js'
-import { findOffset } from '../fetch/offset-lookup.js'
-import type { Partition } from '../partition.js'
-import type { ReplicaManager } from '../replica-manager.js'
-import type { DeadLetterQueue } from './dead-letter-queue.js'
-import { type AcknowledgedBatch, InFlightRecords, type ShareProgress } from './in-flight-records.js'
-import type { Run } from './run-list.js'
-import { ShareGroupSettings } from './share-group-settings.js'
-import { SharePartition } from './share-partition.js'
+import { NO_START_OFFSET, type SharePersister } from '../../coordinator/share/persister.ts'
+import type { Clocks } from '../../env/time/clock.ts'
+import type { MetadataImage } from '../../metadata/image.ts'
+import { ErrorCode, errorText, KafkaError } from '../../protocol/errors.ts'
+import type { DynamicBrokerConfig } from '../config/dynamic-broker-config.ts'
+import { findOffset } from '../fetch/offset-lookup.ts'
+import type { Partition } from '../partition.ts'
+import type { ReplicaManager } from '../replica-manager.ts'
+import type { DeadLetterQueue } from './dead-letter-queue.ts'
+import { type AcknowledgedBatch, InFlightRecords, type ShareProgress } from './in-flight-records.ts'
+import type { Run } from './run-list.ts'
+import { ShareGroupSettings } from './share-group-settings.ts'
+import { SharePartition } from './share-partition.ts'
 
 export interface SharePartitionsOptions {
   readonly replicas: ReplicaManager
@@ -55,8 +55,11 @@ export class SharePartitions {
   /** Number of acknowledged records, by `AcknowledgeType`. */
   readonly acknowledged = new Map<number, number>()
   readonly #groups = new Map<string, Map<string, SharePartition>>()
+  private readonly options: SharePartitionsOptions
 
-  constructor(private readonly options: SharePartitionsOptions) {}
+  constructor(options: SharePartitionsOptions) {
+    this.options = options
+  }
 
   settingsOf(groupId: string): ShareGroupSettings {
     return new ShareGroupSettings(groupId, this.options.metadata, this.options.config)

@@ -1,6 +1,6 @@
-import { SHARE_VERSION } from '../../metadata/features.js'
-import type { MetadataImage } from '../../metadata/image.js'
-import { ErrorCode, KafkaError } from '../../protocol/errors.js'
+import { SHARE_VERSION } from '../../metadata/features.ts'
+import type { MetadataImage } from '../../metadata/image.ts'
+import { ErrorCode, KafkaError } from '../../protocol/errors.ts'
 
 /** Length of a UUID in its text form. */
 const MAX_MEMBER_ID_LENGTH = 36

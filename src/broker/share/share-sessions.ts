@@ -1,6 +1,6 @@
-import type { Peer } from '../../network/handler.js'
-import { ErrorCode, KafkaError } from '../../protocol/errors.js'
-import { INITIAL_EPOCH, nextEpoch } from '../fetch/fetch-session.js'
+import type { Peer } from '../../network/handler.ts'
+import { ErrorCode, KafkaError } from '../../protocol/errors.ts'
+import { INITIAL_EPOCH, nextEpoch } from '../fetch/fetch-session.ts'
 
 /** A partition identified by topic id, because the topic's name may be unknown. */
 export interface SessionPartitionId {
@@ -22,12 +22,12 @@ const keyOf = ({ topicId, partition }: SessionPartitionId): string => `${partiti
 export class ShareSession {
   epoch = nextEpoch(INITIAL_EPOCH)
   readonly #partitions = new Map<string, SessionPartition>()
+  readonly groupId: string
+  readonly memberId: string
 
-  constructor(
-    readonly groupId: string,
-    readonly memberId: string,
-    partitions: readonly SessionPartitionId[],
-  ) {
+  constructor(groupId: string, memberId: string, partitions: readonly SessionPartitionId[]) {
+    this.groupId = groupId
+    this.memberId = memberId
     // The first response includes all of these anyway.
     for (const id of partitions) this.#partitions.set(keyOf(id), { ...id, mustRespond: false })
   }
@@ -68,9 +68,12 @@ export class ShareSessions {
   readonly #groups = new Map<string, Map<string, ShareSession>>()
   readonly #byConnection = new WeakMap<object, Map<string, ShareSession>>()
   #size = 0
+  private readonly limit: () => number
 
   /** @param limit `group.share.max.share.sessions` */
-  constructor(private readonly limit: () => number) {}
+  constructor(limit: () => number) {
+    this.limit = limit
+  }
 
   get size(): number {
     return this.#size

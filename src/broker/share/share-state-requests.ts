@@ -1,6 +1,6 @@
-import type { ShareCoordinator } from '../../coordinator/share/share-coordinator.js'
-import { errorText, type KafkaError } from '../../protocol/errors.js'
-import type { Authorizer } from '../../security/authorizer.js'
+import type { ShareCoordinator } from '../../coordinator/share/share-coordinator.ts'
+import { errorText, type KafkaError } from '../../protocol/errors.ts'
+import type { Authorizer } from '../../security/authorizer.ts'
 
 /** The dependencies of the share group state APIs. */
 export interface ShareStateServices {

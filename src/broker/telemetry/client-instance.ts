@@ -1,6 +1,6 @@
-import { ErrorCode, KafkaError } from '../../protocol/errors.js'
-import type { PushTelemetryRequest } from '../../protocol/schema/push-telemetry.js'
-import type { ClientAttributes, RequestedMetrics } from './subscriptions.js'
+import { ErrorCode, KafkaError } from '../../protocol/errors.ts'
+import type { PushTelemetryRequest } from '../../protocol/schema/push-telemetry.ts'
+import type { ClientAttributes, RequestedMetrics } from './subscriptions.ts'
 
 /** Minimum time for which an inactive client is retained. */
 const MIN_RETENTION_MS = 60_000

@@ -1,17 +1,17 @@
-import { type Random, randomUuid } from '../../env/random.js'
-import type { Clock } from '../../env/time/clock.js'
-import type { Peer, RequestContext } from '../../network/handler.js'
-import { ZERO_UUID } from '../../protocol/codec/field.js'
-import { ErrorCode, KafkaError } from '../../protocol/errors.js'
-import { bucketsOfGrownMap, inHashOrder, javaHashCode } from '../../protocol/java/hash.js'
-import { uuidHashCode } from '../../protocol/java/uuid.js'
-import { METADATA_TOPIC_ID } from '../../protocol/metadata-topic.js'
-import { crc32c, decompress } from '../../protocol/records/index.js'
-import type { GetTelemetrySubscriptionsResponse } from '../../protocol/schema/get-telemetry-subscriptions.js'
-import type { PushTelemetryRequest } from '../../protocol/schema/push-telemetry.js'
-import { ClientInstance } from './client-instance.js'
-import type { PushedMetrics } from './pushed-metrics.js'
-import type { ClientAttributes, TelemetrySubscriptions } from './subscriptions.js'
+import { type Random, randomUuid } from '../../env/random.ts'
+import type { Clock } from '../../env/time/clock.ts'
+import type { Peer, RequestContext } from '../../network/handler.ts'
+import { ZERO_UUID } from '../../protocol/codec/field.ts'
+import { ErrorCode, KafkaError } from '../../protocol/errors.ts'
+import { bucketsOfGrownMap, inHashOrder, javaHashCode } from '../../protocol/java/hash.ts'
+import { uuidHashCode } from '../../protocol/java/uuid.ts'
+import { METADATA_TOPIC_ID } from '../../protocol/metadata-topic.ts'
+import { crc32c, decompress } from '../../protocol/records/index.ts'
+import type { GetTelemetrySubscriptionsResponse } from '../../protocol/schema/get-telemetry-subscriptions.ts'
+import type { PushTelemetryRequest } from '../../protocol/schema/push-telemetry.ts'
+import { ClientInstance } from './client-instance.ts'
+import type { PushedMetrics } from './pushed-metrics.ts'
+import type { ClientAttributes, TelemetrySubscriptions } from './subscriptions.ts'
 
 /**
  * Maximum number of cached clients. The least recently active is evicted (Kafka's
@@ -43,8 +43,11 @@ export class ClientTelemetry {
   readonly #instances = new Map<string, ClientInstance>()
   /** The latest client instance id on each connection. */
   readonly #connections = new WeakMap<Peer, string>()
+  private readonly options: ClientTelemetryOptions
 
-  constructor(private readonly options: ClientTelemetryOptions) {}
+  constructor(options: ClientTelemetryOptions) {
+    this.options = options
+  }
 
   /** Whether any subscription exists. The telemetry APIs are advertised only then. */
   get hasSubscriptions(): boolean {

@@ -1,5 +1,5 @@
-import type { Clock } from '../../env/time/clock.js'
-import { otlpPoints } from '../../protocol/otlp/metrics.js'
+import type { Clock } from '../../env/time/clock.ts'
+import { otlpPoints } from '../../protocol/otlp/metrics.ts'
 
 /** Maximum series per client and in total. Additional series are dropped. */
 const MAX_SERIES = { perClient: 2000, total: 50_000 }
@@ -30,11 +30,13 @@ interface Client {
 /** Stores the latest metrics pushed by each client. */
 export class PushedMetrics {
   readonly #clients = new Map<string, Client>()
+  private readonly clock: Clock
+  private readonly maxSeries: typeof MAX_SERIES
 
-  constructor(
-    private readonly clock: Clock,
-    private readonly maxSeries: typeof MAX_SERIES = MAX_SERIES,
-  ) {}
+  constructor(clock: Clock, maxSeries: typeof MAX_SERIES = MAX_SERIES) {
+    this.clock = clock
+    this.maxSeries = maxSeries
+  }
 
   /**
    * @param labels identify the client

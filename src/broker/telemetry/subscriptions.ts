@@ -1,9 +1,9 @@
 import type { RE2JS } from 're2js'
-import { clientMetricsConfigs } from '../../metadata/config/client-metrics-configs.js'
-import { Config } from '../../metadata/config/config.js'
-import { ConfigResourceType } from '../../metadata/config/resource.js'
-import type { MetadataImage } from '../../metadata/image.js'
-import { compileRe2 } from '../../protocol/java/re2.js'
+import { clientMetricsConfigs } from '../../metadata/config/client-metrics-configs.ts'
+import { Config } from '../../metadata/config/config.ts'
+import { ConfigResourceType } from '../../metadata/config/resource.ts'
+import type { MetadataImage } from '../../metadata/image.ts'
+import { compileRe2 } from '../../protocol/java/re2.ts'
 
 /** Default and maximum interval between a client's requests. */
 const DEFAULT_INTERVAL_MS = new Config(clientMetricsConfigs, new Map()).get('interval.ms')
@@ -30,8 +30,11 @@ export interface RequestedMetrics {
 /** The client metrics subscriptions in the metadata log (KIP-714). */
 export class TelemetrySubscriptions {
   #subscriptions: readonly Subscription[] = []
+  private readonly metadata: MetadataImage
 
-  constructor(private readonly metadata: MetadataImage) {}
+  constructor(metadata: MetadataImage) {
+    this.metadata = metadata
+  }
 
   /** Returns the same array until a subscription changes. */
   get current(): readonly Subscription[] {

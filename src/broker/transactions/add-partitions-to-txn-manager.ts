@@ -1,14 +1,14 @@
 import type {
   SupportedOperation,
   TransactionalWriter,
-} from '../../coordinator/runtime/transaction.js'
-import type { TransactionToAddTo } from '../../coordinator/transaction/added-partitions.js'
-import type { Clock } from '../../env/time/clock.js'
-import { ErrorCode, KafkaError } from '../../protocol/errors.js'
-import { groupByTopic } from '../../protocol/topic-partition.js'
-import type { VerificationGuard } from '../../storage/producer/transaction-verification.js'
-import type { Partition } from '../partition.js'
-import type { TransactionCoordinators } from './transaction-coordinators.js'
+} from '../../coordinator/runtime/transaction.ts'
+import type { TransactionToAddTo } from '../../coordinator/transaction/added-partitions.ts'
+import type { Clock } from '../../env/time/clock.ts'
+import { ErrorCode, KafkaError } from '../../protocol/errors.ts'
+import { groupByTopic } from '../../protocol/topic-partition.ts'
+import type { VerificationGuard } from '../../storage/producer/transaction-verification.ts'
+import type { Partition } from '../partition.ts'
+import type { TransactionCoordinators } from './transaction-coordinators.ts'
 
 /** `sequence` of batches written by a coordinator. */
 const NO_SEQUENCE = -1
@@ -37,7 +37,11 @@ export interface AddPartitionsToTxnManagerOptions {
  * before its first append there (KIP-890, Kafka's `AddPartitionsToTxnManager`).
  */
 export class AddPartitionsToTxnManager {
-  constructor(private readonly options: AddPartitionsToTxnManagerOptions) {}
+  private readonly options: AddPartitionsToTxnManagerOptions
+
+  constructor(options: AddPartitionsToTxnManagerOptions) {
+    this.options = options
+  }
 
   /**
    * @returns the result for each partition, synchronously if the logs already know the transaction;

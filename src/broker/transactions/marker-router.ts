@@ -1,22 +1,22 @@
-import { LATEST_VERSION } from '../../client/node-client.js'
-import { TopicPartitions } from '../../coordinator/transaction/topic-partitions.js'
+import { LATEST_VERSION } from '../../client/node-client.ts'
+import { TopicPartitions } from '../../coordinator/transaction/topic-partitions.ts'
 import type {
   TransactionMarker,
   TransactionMarkerChannel,
   WrittenMarker,
-} from '../../coordinator/transaction/transaction-services.js'
-import type { Logger } from '../../env/logger.js'
-import type { MetadataImage } from '../../metadata/image.js'
-import { NO_LEADER } from '../../metadata/topic.js'
-import { failureFields } from '../../network/failure-fields.js'
-import { ErrorCode } from '../../protocol/errors.js'
+} from '../../coordinator/transaction/transaction-services.ts'
+import type { Logger } from '../../env/logger.ts'
+import type { MetadataImage } from '../../metadata/image.ts'
+import { NO_LEADER } from '../../metadata/topic.ts'
+import { failureFields } from '../../network/failure-fields.ts'
+import { ErrorCode } from '../../protocol/errors.ts'
 import {
   WriteTxnMarkersRequest,
   WriteTxnMarkersResponse,
-} from '../../protocol/schema/write-txn-markers.js'
-import { BrokerQueues, type Queued } from '../cluster/broker-queues.js'
-import type { OtherBrokers } from '../cluster/other-brokers.js'
-import type { TransactionMarkers } from './transaction-markers.js'
+} from '../../protocol/schema/write-txn-markers.ts'
+import { BrokerQueues, type Queued } from '../cluster/broker-queues.ts'
+import type { OtherBrokers } from '../cluster/other-brokers.ts'
+import type { TransactionMarkers } from './transaction-markers.ts'
 
 export interface MarkerRouterOptions {
   readonly nodeId: number
@@ -38,8 +38,11 @@ export class MarkerRouter implements TransactionMarkerChannel {
   readonly #queues = new BrokerQueues<WaitingMarker>((brokerId, batch) =>
     this.#send(brokerId, batch),
   )
+  private readonly options: MarkerRouterOptions
 
-  constructor(private readonly options: MarkerRouterOptions) {}
+  constructor(options: MarkerRouterOptions) {
+    this.options = options
+  }
 
   writeMarker(marker: TransactionMarker): readonly Promise<WrittenMarker>[] {
     return [...this.#byLeader(marker)].map(([leader, partitions]) => {

@@ -1,18 +1,18 @@
 import type {
   SupportedOperation,
   TransactionalWriter,
-} from '../../coordinator/runtime/transaction.js'
-import type { Clock } from '../../env/time/clock.js'
-import { ErrorCode, errorName, KafkaError } from '../../protocol/errors.js'
-import { type RejectionReason, reasonOf } from '../../protocol/rejection.js'
-import { isPromise } from '../../util/is-promise.js'
-import type { DynamicBrokerConfig } from '../config/dynamic-broker-config.js'
-import type { Partition } from '../partition.js'
+} from '../../coordinator/runtime/transaction.ts'
+import type { Clock } from '../../env/time/clock.ts'
+import { ErrorCode, errorName, KafkaError } from '../../protocol/errors.ts'
+import { type RejectionReason, reasonOf } from '../../protocol/rejection.ts'
+import { isPromise } from '../../util/is-promise.ts'
+import type { DynamicBrokerConfig } from '../config/dynamic-broker-config.ts'
+import type { Partition } from '../partition.ts'
 import type {
   AddPartitionsToTxnManager,
   PartitionToVerify,
   Verified,
-} from './add-partitions-to-txn-manager.js'
+} from './add-partitions-to-txn-manager.ts'
 
 /** First version that supports TRANSACTION_ABORTABLE. */
 const VERSION_WITH_GENERIC_ERROR = 11
@@ -32,12 +32,11 @@ export type VerifiedPartitions = ReadonlyMap<Partition, Verified>
 
 /** A transaction verification failure. Its message is included in the response. */
 export class VerificationError extends KafkaError {
-  constructor(
-    code: ErrorCode,
-    readonly reason: RejectionReason | undefined,
-    message?: string,
-  ) {
+  readonly reason: RejectionReason | undefined
+
+  constructor(code: ErrorCode, reason: RejectionReason | undefined, message?: string) {
     super(code, message)
+    this.reason = reason
   }
 }
 

@@ -1,8 +1,8 @@
-import { type ControllerChannel, OWN_REQUEST } from '../../controller/channel.js'
-import type { Logger } from '../../env/logger.js'
-import type { MetadataImage } from '../../metadata/image.js'
-import { failureFields } from '../../network/failure-fields.js'
-import { ErrorCode, errorName, KafkaError } from '../../protocol/errors.js'
+import { type ControllerChannel, OWN_REQUEST } from '../../controller/channel.ts'
+import type { Logger } from '../../env/logger.ts'
+import type { MetadataImage } from '../../metadata/image.ts'
+import { failureFields } from '../../network/failure-fields.ts'
+import { ErrorCode, errorName, KafkaError } from '../../protocol/errors.ts'
 
 /** The next block is requested when this fraction of the current one is used. */
 const PREFETCH_FRACTION = 0.9

@@ -1,20 +1,20 @@
-import { LATEST_VERSION } from '../../client/node-client.js'
+import { LATEST_VERSION } from '../../client/node-client.ts'
 import type {
   AddedToTransaction,
   TransactionToAddTo,
-} from '../../coordinator/transaction/added-partitions.js'
-import { TRANSACTION_STATE_TOPIC } from '../../coordinator/transaction/transaction-config.js'
-import type { Logger } from '../../env/logger.js'
-import type { MetadataImage } from '../../metadata/image.js'
-import { failureFields } from '../../network/failure-fields.js'
-import type { Input } from '../../protocol/codec/index.js'
-import { ErrorCode, errorName, KafkaError } from '../../protocol/errors.js'
+} from '../../coordinator/transaction/added-partitions.ts'
+import { TRANSACTION_STATE_TOPIC } from '../../coordinator/transaction/transaction-config.ts'
+import type { Logger } from '../../env/logger.ts'
+import type { MetadataImage } from '../../metadata/image.ts'
+import { failureFields } from '../../network/failure-fields.ts'
+import type { Input } from '../../protocol/codec/index.ts'
+import { ErrorCode, errorName, KafkaError } from '../../protocol/errors.ts'
 import {
   AddPartitionsToTxnRequest,
   AddPartitionsToTxnResponse,
-} from '../../protocol/schema/add-partitions-to-txn.js'
-import { BrokerQueues, type Queued } from '../cluster/broker-queues.js'
-import type { OtherBrokers } from '../cluster/other-brokers.js'
+} from '../../protocol/schema/add-partitions-to-txn.ts'
+import { BrokerQueues, type Queued } from '../cluster/broker-queues.ts'
+import type { OtherBrokers } from '../cluster/other-brokers.ts'
 
 /** The transaction coordinator operations that partition leaders use (KIP-890). */
 export interface TransactionPartitions {
@@ -56,8 +56,11 @@ export class TransactionCoordinators {
   readonly #queues = new BrokerQueues<WaitingTransaction>((brokerId, batch) =>
     this.#send(brokerId, batch),
   )
+  private readonly options: TransactionCoordinatorsOptions
 
-  constructor(private readonly options: TransactionCoordinatorsOptions) {}
+  constructor(options: TransactionCoordinatorsOptions) {
+    this.options = options
+  }
 
   /**
    * Adds partitions to a transaction, or verifies them, on its coordinator.

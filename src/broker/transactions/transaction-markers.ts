@@ -1,18 +1,18 @@
-import type { GroupPartitions } from '../../coordinator/group/group-partitions.js'
-import { OFFSETS_TOPIC } from '../../coordinator/group/offsets-topic.js'
-import { markerOf, type TransactionEnd } from '../../coordinator/runtime/transaction.js'
-import type { Logger } from '../../env/logger.js'
-import type { Clock } from '../../env/time/clock.js'
-import { asKafkaError } from '../../network/unexpected-error.js'
-import type { Input } from '../../protocol/codec/index.js'
-import { ErrorCode, type KafkaError } from '../../protocol/errors.js'
+import type { GroupPartitions } from '../../coordinator/group/group-partitions.ts'
+import { OFFSETS_TOPIC } from '../../coordinator/group/offsets-topic.ts'
+import { markerOf, type TransactionEnd } from '../../coordinator/runtime/transaction.ts'
+import type { Logger } from '../../env/logger.ts'
+import type { Clock } from '../../env/time/clock.ts'
+import { asKafkaError } from '../../network/unexpected-error.ts'
+import type { Input } from '../../protocol/codec/index.ts'
+import { ErrorCode, type KafkaError } from '../../protocol/errors.ts'
 import type {
   WriteTxnMarkersRequest,
   WriteTxnMarkersResponse,
-} from '../../protocol/schema/write-txn-markers.js'
-import type { AppendCallback } from '../../storage/log/log.js'
-import type { Partition } from '../partition.js'
-import type { ReplicaManager } from '../replica-manager.js'
+} from '../../protocol/schema/write-txn-markers.ts'
+import type { AppendCallback } from '../../storage/log/log.ts'
+import type { Partition } from '../partition.ts'
+import type { ReplicaManager } from '../replica-manager.ts'
 
 export interface TransactionMarkersOptions {
   readonly replicas: ReplicaManager
@@ -33,7 +33,11 @@ type PartitionResponse = ResponseData['markers'][number]['topics'][number]['part
  * coordinator, which holds the pending offsets.
  */
 export class TransactionMarkers {
-  constructor(private readonly options: TransactionMarkersOptions) {}
+  private readonly options: TransactionMarkersOptions
+
+  constructor(options: TransactionMarkersOptions) {
+    this.options = options
+  }
 
   /** Never rejects. */
   async writeMarkers({ markers }: WriteTxnMarkersRequest): Promise<ResponseData> {

@@ -1,9 +1,9 @@
-import type { BrokerRegistration } from '../../metadata/cluster.js'
-import type { NewRecord } from '../../metadata/record.js'
-import { recordVersions } from '../../metadata/record-versions.js'
-import type { PartitionImage } from '../../metadata/topic.js'
-import type { DecisionContext } from '../decision.js'
-import { hasInElr, hasInIsr, isLeaderless, leadershipChanges } from '../topics/leadership.js'
+import type { BrokerRegistration } from '../../metadata/cluster.ts'
+import type { NewRecord } from '../../metadata/record.ts'
+import { recordVersions } from '../../metadata/record-versions.ts'
+import type { PartitionImage } from '../../metadata/topic.ts'
+import type { DecisionContext } from '../decision.ts'
+import { hasInElr, hasInIsr, isLeaderless, leadershipChanges } from '../topics/leadership.ts'
 
 /** Values of `fenced` in a BrokerRegistrationChangeRecord. */
 const UNFENCE = -1

@@ -1,22 +1,22 @@
-import type { BrokerRegistration } from '../../metadata/cluster.js'
-import type { MetadataImage } from '../../metadata/image.js'
-import type { NewRecord } from '../../metadata/record.js'
-import { recordVersions } from '../../metadata/record-versions.js'
-import { ErrorCode, KafkaError } from '../../protocol/errors.js'
+import type { BrokerRegistration } from '../../metadata/cluster.ts'
+import type { MetadataImage } from '../../metadata/image.ts'
+import type { NewRecord } from '../../metadata/record.ts'
+import { recordVersions } from '../../metadata/record-versions.ts'
+import { ErrorCode, KafkaError } from '../../protocol/errors.ts'
 import type {
   BrokerHeartbeatRequest,
   BrokerHeartbeatResponse,
-} from '../../protocol/schema/broker-heartbeat.js'
-import { toApiError } from '../api-error.js'
-import type { Decision, DecisionContext } from '../decision.js'
-import { hasInIsr, isActive, leadershipChanges, leadsAnyPartition } from '../topics/leadership.js'
+} from '../../protocol/schema/broker-heartbeat.ts'
+import { toApiError } from '../api-error.ts'
+import type { Decision, DecisionContext } from '../decision.ts'
+import { hasInIsr, isActive, leadershipChanges, leadsAnyPartition } from '../topics/leadership.ts'
 import {
   beginControlledShutdown,
   changeCordoned,
   changeDirectories,
   fence,
   unfence,
-} from './broker-fencing.js'
+} from './broker-fencing.ts'
 
 /** Kafka's `BrokerControlState`. */
 type BrokerState = 'FENCED' | 'UNFENCED' | 'CONTROLLED_SHUTDOWN' | 'SHUTDOWN_NOW'

@@ -12,9 +12,12 @@ interface Liveness {
 /** The soft state of brokers (Kafka's `BrokerHeartbeatManager`). */
 export class BrokerLiveness {
   readonly #brokers = new Map<number, Liveness>()
+  private readonly sessionTimeoutMs: number
 
   /** @param sessionTimeoutMs time without a heartbeat after which a session expires */
-  constructor(private readonly sessionTimeoutMs: number) {}
+  constructor(sessionTimeoutMs: number) {
+    this.sessionTimeoutMs = sessionTimeoutMs
+  }
 
   /** Starts a session for a broker that registered, or that a new controller found registered. */
   add(id: number, nowMs: number): void {

@@ -1,28 +1,28 @@
-import { METADATA_VERSION } from '../../metadata/features.js'
-import { DirectoryId } from '../../metadata/partition-record.js'
-import type { NewRecord } from '../../metadata/record.js'
-import { recordVersions } from '../../metadata/record-versions.js'
-import { ErrorCode, errorName, KafkaError } from '../../protocol/errors.js'
+import { METADATA_VERSION } from '../../metadata/features.ts'
+import { DirectoryId } from '../../metadata/partition-record.ts'
+import type { NewRecord } from '../../metadata/record.ts'
+import { recordVersions } from '../../metadata/record-versions.ts'
+import { ErrorCode, errorName, KafkaError } from '../../protocol/errors.ts'
 import type {
   BrokerRegistrationRequest,
   BrokerRegistrationResponse,
-} from '../../protocol/schema/broker-registration.js'
+} from '../../protocol/schema/broker-registration.ts'
 import type {
   ControllerRegistrationRequest,
   ControllerRegistrationResponse,
-} from '../../protocol/schema/controller-registration.js'
+} from '../../protocol/schema/controller-registration.ts'
 import type {
   UnregisterBrokerRequest,
   UnregisterBrokerResponse,
-} from '../../protocol/schema/unregister-broker.js'
+} from '../../protocol/schema/unregister-broker.ts'
 import type {
   UnregisterControllerRequest,
   UnregisterControllerResponse,
-} from '../../protocol/schema/unregister-controller.js'
-import { NO_ERROR, toApiError } from '../api-error.js'
-import type { Decision, DecisionContext } from '../decision.js'
-import { hasInElr, hasInIsr, leadershipChanges } from '../topics/leadership.js'
-import { handleBrokerShutdown } from './broker-fencing.js'
+} from '../../protocol/schema/unregister-controller.ts'
+import { NO_ERROR, toApiError } from '../api-error.ts'
+import type { Decision, DecisionContext } from '../decision.ts'
+import { hasInElr, hasInIsr, leadershipChanges } from '../topics/leadership.ts'
+import { handleBrokerShutdown } from './broker-fencing.ts'
 
 /** Directory ids below 100 are reserved (`org.apache.kafka.common.DirectoryId.reserved`). */
 const RESERVED_DIRECTORIES: ReadonlySet<string> = new Set(Object.values(DirectoryId))

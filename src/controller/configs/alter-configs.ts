@@ -1,29 +1,29 @@
-import { brokerConfigs } from '../../metadata/config/broker-configs.js'
-import type { ConfigTable } from '../../metadata/config/config-def.js'
-import { javaSplit } from '../../metadata/config/java-text.js'
-import { formatValue, subtractEntries } from '../../metadata/config/parse.js'
-import { ConfigResourceType } from '../../metadata/config/resource.js'
-import { topicConfigs } from '../../metadata/config/topic-configs.js'
-import type { NewRecord } from '../../metadata/record.js'
-import { ErrorCode, KafkaError } from '../../protocol/errors.js'
+import { brokerConfigs } from '../../metadata/config/broker-configs.ts'
+import type { ConfigTable } from '../../metadata/config/config-def.ts'
+import { javaSplit } from '../../metadata/config/java-text.ts'
+import { formatValue, subtractEntries } from '../../metadata/config/parse.ts'
+import { ConfigResourceType } from '../../metadata/config/resource.ts'
+import { topicConfigs } from '../../metadata/config/topic-configs.ts'
+import type { NewRecord } from '../../metadata/record.ts'
+import { ErrorCode, KafkaError } from '../../protocol/errors.ts'
 import type {
   AlterConfigsRequest,
   AlterConfigsResponse,
-} from '../../protocol/schema/alter-configs.js'
+} from '../../protocol/schema/alter-configs.ts'
 import type {
   IncrementalAlterConfigsRequest,
   IncrementalAlterConfigsResponse,
-} from '../../protocol/schema/incremental-alter-configs.js'
-import { type ApiError, apiError, duplicates, errorOf, toApiError } from '../api-error.js'
-import { type Decision, type DecisionContext, requireBounded } from '../decision.js'
+} from '../../protocol/schema/incremental-alter-configs.ts'
+import { type ApiError, apiError, duplicates, errorOf, toApiError } from '../api-error.ts'
+import { type Decision, type DecisionContext, requireBounded } from '../decision.ts'
 import {
   type ConfigChanges,
   clearElrRecords,
   configRecords,
   currentConfigs,
   validateChanges,
-} from './config-change.js'
-import { resourceTypeName } from './config-validation.js'
+} from './config-change.ts'
+import { resourceTypeName } from './config-validation.ts'
 
 interface ResourceName {
   readonly resourceType: number

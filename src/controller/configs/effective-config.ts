@@ -1,9 +1,9 @@
-import type { BrokerConfig } from '../../metadata/config/broker-config.js'
-import { reasonToIgnore } from '../../metadata/config/dynamic-entries.js'
-import { formatValue } from '../../metadata/config/parse.js'
-import { ConfigResourceType } from '../../metadata/config/resource.js'
-import { brokerConfigSynonyms, type TopicConfigName } from '../../metadata/config/synonyms.js'
-import type { MetadataImage } from '../../metadata/image.js'
+import type { BrokerConfig } from '../../metadata/config/broker-config.ts'
+import { reasonToIgnore } from '../../metadata/config/dynamic-entries.ts'
+import { formatValue } from '../../metadata/config/parse.ts'
+import { ConfigResourceType } from '../../metadata/config/resource.ts'
+import { brokerConfigSynonyms, type TopicConfigName } from '../../metadata/config/synonyms.ts'
+import type { MetadataImage } from '../../metadata/image.ts'
 
 /** Kafka's `DescribeConfigsResponse.ConfigSource`. */
 const Source = {

@@ -1,17 +1,17 @@
-import { METADATA_VERSION } from '../../metadata/features.js'
-import type { MetadataImage } from '../../metadata/image.js'
-import type { NewRecord } from '../../metadata/record.js'
-import { scramKey } from '../../metadata/security-state.js'
-import { ErrorCode } from '../../protocol/errors.js'
-import { bucketsOfGrownMap, inHashOrder, javaHashCode } from '../../protocol/java/hash.js'
+import { METADATA_VERSION } from '../../metadata/features.ts'
+import type { MetadataImage } from '../../metadata/image.ts'
+import type { NewRecord } from '../../metadata/record.ts'
+import { scramKey } from '../../metadata/security-state.ts'
+import { ErrorCode } from '../../protocol/errors.ts'
+import { bucketsOfGrownMap, inHashOrder, javaHashCode } from '../../protocol/java/hash.ts'
 import type {
   AlterUserScramCredentialsRequest,
   AlterUserScramCredentialsResponse,
-} from '../../protocol/schema/alter-user-scram-credentials.js'
-import { credentialOf } from '../../security/sasl/scram/formulas.js'
-import { MAX_ITERATIONS, ScramMechanism, scramOfType } from '../../security/sasl/scram/mechanism.js'
-import { type ApiError, apiError, NO_ERROR } from '../api-error.js'
-import { type Decision, type DecisionContext, requireBounded } from '../decision.js'
+} from '../../protocol/schema/alter-user-scram-credentials.ts'
+import { credentialOf } from '../../security/sasl/scram/formulas.ts'
+import { MAX_ITERATIONS, ScramMechanism, scramOfType } from '../../security/sasl/scram/mechanism.ts'
+import { type ApiError, apiError, NO_ERROR } from '../api-error.ts'
+import { type Decision, type DecisionContext, requireBounded } from '../decision.ts'
 
 /** The first `metadata.version` with SCRAM records (3.5-IV2). */
 const VERSION_WITH_SCRAM = 11

@@ -1,28 +1,28 @@
-import { randomUuid } from '../../env/random.js'
-import { METADATA_VERSION } from '../../metadata/features.js'
-import type { NewRecord } from '../../metadata/record.js'
-import { principalParts, principalText, USER_TYPE } from '../../network/principal.js'
-import { ErrorCode, KafkaError } from '../../protocol/errors.js'
+import { randomUuid } from '../../env/random.ts'
+import { METADATA_VERSION } from '../../metadata/features.ts'
+import type { NewRecord } from '../../metadata/record.ts'
+import { principalParts, principalText, USER_TYPE } from '../../network/principal.ts'
+import { ErrorCode, KafkaError } from '../../protocol/errors.ts'
 import type {
   CreateDelegationTokenRequest,
   CreateDelegationTokenResponse,
-} from '../../protocol/schema/create-delegation-token.js'
+} from '../../protocol/schema/create-delegation-token.ts'
 import type {
   ExpireDelegationTokenRequest,
   ExpireDelegationTokenResponse,
-} from '../../protocol/schema/expire-delegation-token.js'
+} from '../../protocol/schema/expire-delegation-token.ts'
 import type {
   RenewDelegationTokenRequest,
   RenewDelegationTokenResponse,
-} from '../../protocol/schema/renew-delegation-token.js'
+} from '../../protocol/schema/renew-delegation-token.ts'
 import {
   type DelegationToken,
   hasExpired,
   tokenHmac,
   tokenOfHmac,
   tokenOwner,
-} from '../../security/delegation-tokens.js'
-import type { Decision, DecisionContext, PeriodicDecision } from '../decision.js'
+} from '../../security/delegation-tokens.ts'
+import type { Decision, DecisionContext, PeriodicDecision } from '../decision.ts'
 
 /**
  * Creates a token that authenticates a client as the token's owner (KIP-48, Kafka's

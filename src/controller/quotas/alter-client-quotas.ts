@@ -5,15 +5,15 @@ import {
   type QuotaEntity,
   QuotaEntityType,
   quotaEntity,
-} from '../../metadata/client-quota.js'
-import type { NewRecord } from '../../metadata/record.js'
-import { ErrorCode, KafkaError } from '../../protocol/errors.js'
+} from '../../metadata/client-quota.ts'
+import type { NewRecord } from '../../metadata/record.ts'
+import { ErrorCode, KafkaError } from '../../protocol/errors.ts'
 import type {
   AlterClientQuotasRequest,
   AlterClientQuotasResponse,
-} from '../../protocol/schema/alter-client-quotas.js'
-import { type ApiError, apiError, NO_ERROR, toApiError } from '../api-error.js'
-import { type Decision, type DecisionContext, requireBounded } from '../decision.js'
+} from '../../protocol/schema/alter-client-quotas.ts'
+import { type ApiError, apiError, NO_ERROR, toApiError } from '../api-error.ts'
+import { type Decision, type DecisionContext, requireBounded } from '../decision.ts'
 
 type Operation = AlterClientQuotasRequest['entries'][number]['ops'][number]
 

@@ -1,5 +1,5 @@
-import type { MutationQuota, Mutations } from '../../security/quota/mutation-quota.js'
-import type { ControllerApi, ControllerRequestContext } from '../channel.js'
+import type { MutationQuota, Mutations } from '../../security/quota/mutation-quota.ts'
+import type { ControllerApi, ControllerRequestContext } from '../channel.ts'
 
 /** The first API versions in which a request may be rejected for exceeding the quota (KIP-599). */
 const STRICT_SINCE: { readonly [A in ControllerApi]?: number } = {

@@ -1,4 +1,4 @@
-import type { RuleSet } from './topic-rules.js'
+import type { RuleSet } from './topic-rules.ts'
 
 /**
  * The topic limits of Confluent Cloud, collected on 2027-01-01. They were not tested against the service.

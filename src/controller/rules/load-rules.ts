@@ -1,9 +1,9 @@
-import { readNamedFile } from '../../env/disk/host-files.js'
-import type { ConfigTable } from '../../metadata/config/config-def.js'
-import { invalidValue } from '../../metadata/config/config-exception.js'
-import { CONFLUENT_CLOUD } from '../../metadata/config/confluent-cloud-defaults.js'
-import { confluentCloud } from './confluent-cloud.js'
-import { type RuleSet, TopicRules } from './topic-rules.js'
+import { readNamedFile } from '../../env/disk/host-files.ts'
+import type { ConfigTable } from '../../metadata/config/config-def.ts'
+import { invalidValue } from '../../metadata/config/config-exception.ts'
+import { CONFLUENT_CLOUD } from '../../metadata/config/confluent-cloud-defaults.ts'
+import { confluentCloud } from './confluent-cloud.ts'
+import { type RuleSet, TopicRules } from './topic-rules.ts'
 
 /**
  * Loads the rules that `samsa.topic.rules` names.
@@ -21,7 +21,7 @@ export async function loadTopicRules(
 }
 
 async function readRules(path: string, table: ConfigTable): Promise<RuleSet> {
-  const { parseRules } = await import('./rules-file.js')
+  const { parseRules } = await import('./rules-file.ts')
   try {
     return parseRules(readNamedFile(path), table)
   } catch (error) {

@@ -1,6 +1,6 @@
-import type { ConfigTable, ConfigType } from '../../metadata/config/config-def.js'
-import { parseType } from '../../metadata/config/parse.js'
-import { ErrorCode, KafkaError } from '../../protocol/errors.js'
+import type { ConfigTable, ConfigType } from '../../metadata/config/config-def.ts'
+import { parseType } from '../../metadata/config/parse.ts'
+import { ErrorCode, KafkaError } from '../../protocol/errors.ts'
 
 /** Inclusive limits. */
 export interface Bounds {
@@ -59,16 +59,21 @@ export function canonicalValues(name: string, text: string, type: ConfigType): r
 
 /** Enforces a rule set where Kafka calls its `CreateTopicPolicy` and `AlterConfigPolicy`. */
 export class TopicRules {
+  private readonly rules: RuleSet
+  private readonly source: string
+  private readonly table: ConfigTable
+  private readonly warn: (message: string) => void
+
   /**
    * @param source the value of `samsa.topic.rules`, for messages
    * @param warn logs a violation, because several clients show only the error code
    */
-  constructor(
-    private readonly rules: RuleSet,
-    private readonly source: string,
-    private readonly table: ConfigTable,
-    private readonly warn: (message: string) => void,
-  ) {}
+  constructor(rules: RuleSet, source: string, table: ConfigTable, warn: (message: string) => void) {
+    this.rules = rules
+    this.source = source
+    this.table = table
+    this.warn = warn
+  }
 
   /** Removes the values of ignored configs. A stored value can still be deleted. */
   withoutIgnored<C extends { readonly name: string }>(

@@ -1,20 +1,20 @@
-import type { NewRecord } from '../../metadata/record.js'
-import type { PartitionImage, TopicImage } from '../../metadata/topic.js'
-import { ErrorCode, KafkaError } from '../../protocol/errors.js'
+import type { NewRecord } from '../../metadata/record.ts'
+import type { PartitionImage, TopicImage } from '../../metadata/topic.ts'
+import { ErrorCode, KafkaError } from '../../protocol/errors.ts'
 import type {
   AlterPartitionReassignmentsRequest,
   AlterPartitionReassignmentsResponse,
-} from '../../protocol/schema/alter-partition-reassignments.js'
+} from '../../protocol/schema/alter-partition-reassignments.ts'
 import type {
   ListPartitionReassignmentsRequest,
   ListPartitionReassignmentsResponse,
-} from '../../protocol/schema/list-partition-reassignments.js'
-import { type ApiError, NO_ERROR, toApiError } from '../api-error.js'
-import { type Decision, type DecisionContext, MAX_RECORDS_PER_USER_OP } from '../decision.js'
-import { acceptableLeader, leadershipRules } from './leadership.js'
-import { directoryOf, requireReplicas } from './new-partition.js'
-import { partitionChange } from './partition-change.js'
-import { beginReassignment, isReassigning, revertReassignment } from './reassignment.js'
+} from '../../protocol/schema/list-partition-reassignments.ts'
+import { type ApiError, NO_ERROR, toApiError } from '../api-error.ts'
+import { type Decision, type DecisionContext, MAX_RECORDS_PER_USER_OP } from '../decision.ts'
+import { acceptableLeader, leadershipRules } from './leadership.ts'
+import { directoryOf, requireReplicas } from './new-partition.ts'
+import { partitionChange } from './partition-change.ts'
+import { beginReassignment, isReassigning, revertReassignment } from './reassignment.ts'
 
 type PartitionRequest = AlterPartitionReassignmentsRequest['topics'][number]['partitions'][number]
 

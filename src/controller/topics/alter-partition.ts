@@ -1,15 +1,15 @@
-import type { NewRecord } from '../../metadata/record.js'
-import { LeaderRecoveryState, type PartitionImage, type TopicImage } from '../../metadata/topic.js'
-import { ErrorCode } from '../../protocol/errors.js'
+import type { NewRecord } from '../../metadata/record.ts'
+import { LeaderRecoveryState, type PartitionImage, type TopicImage } from '../../metadata/topic.ts'
+import { ErrorCode } from '../../protocol/errors.ts'
 import type {
   AlterPartitionRequest,
   AlterPartitionResponse,
-} from '../../protocol/schema/alter-partition.js'
-import { toApiError } from '../api-error.js'
-import { requireBroker } from '../brokers/broker-heartbeat.js'
-import type { Decision, DecisionContext } from '../decision.js'
-import { acceptableLeader, isActive, leadershipRules } from './leadership.js'
-import { partitionAfter, partitionChange } from './partition-change.js'
+} from '../../protocol/schema/alter-partition.ts'
+import { toApiError } from '../api-error.ts'
+import { requireBroker } from '../brokers/broker-heartbeat.ts'
+import type { Decision, DecisionContext } from '../decision.ts'
+import { acceptableLeader, isActive, leadershipRules } from './leadership.ts'
+import { partitionAfter, partitionChange } from './partition-change.ts'
 
 type TopicRequest = AlterPartitionRequest['topics'][number]
 type PartitionRequest = TopicRequest['partitions'][number]

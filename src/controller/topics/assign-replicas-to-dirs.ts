@@ -1,17 +1,17 @@
-import { hasOnlineDirectory } from '../../metadata/partition-record.js'
-import type { NewRecord } from '../../metadata/record.js'
-import { recordVersions } from '../../metadata/record-versions.js'
-import type { TopicImage } from '../../metadata/topic.js'
-import { ErrorCode, KafkaError } from '../../protocol/errors.js'
+import { hasOnlineDirectory } from '../../metadata/partition-record.ts'
+import type { NewRecord } from '../../metadata/record.ts'
+import { recordVersions } from '../../metadata/record-versions.ts'
+import type { TopicImage } from '../../metadata/topic.ts'
+import { ErrorCode, KafkaError } from '../../protocol/errors.ts'
 import type {
   AssignReplicasToDirsRequest,
   AssignReplicasToDirsResponse,
-} from '../../protocol/schema/assign-replicas-to-dirs.js'
-import { toApiError } from '../api-error.js'
-import { requireBroker } from '../brokers/broker-heartbeat.js'
-import type { Decision, DecisionContext } from '../decision.js'
-import { acceptableLeader, leadershipRules } from './leadership.js'
-import { partitionChange } from './partition-change.js'
+} from '../../protocol/schema/assign-replicas-to-dirs.ts'
+import { toApiError } from '../api-error.ts'
+import { requireBroker } from '../brokers/broker-heartbeat.ts'
+import type { Decision, DecisionContext } from '../decision.ts'
+import { acceptableLeader, leadershipRules } from './leadership.ts'
+import { partitionChange } from './partition-change.ts'
 
 /**
  * Records the log directory of each of a broker's replicas (KIP-858, Kafka's

@@ -1,17 +1,17 @@
-import { partitionRecord } from '../../metadata/partition-record.js'
-import type { NewRecord } from '../../metadata/record.js'
-import { recordVersions } from '../../metadata/record-versions.js'
-import type { PartitionImage, TopicImage } from '../../metadata/topic.js'
-import { ErrorCode, KafkaError } from '../../protocol/errors.js'
+import { partitionRecord } from '../../metadata/partition-record.ts'
+import type { NewRecord } from '../../metadata/record.ts'
+import { recordVersions } from '../../metadata/record-versions.ts'
+import type { PartitionImage, TopicImage } from '../../metadata/topic.ts'
+import { ErrorCode, KafkaError } from '../../protocol/errors.ts'
 import type {
   CreatePartitionsRequest,
   CreatePartitionsResponse,
-} from '../../protocol/schema/create-partitions.js'
-import { apiError, duplicates, NO_ERROR, toApiError } from '../api-error.js'
-import type { Decision, DecisionContext } from '../decision.js'
-import { MAX_PARTITIONS_PER_BATCH } from './create-topics.js'
-import { newPartition, requireAssignable } from './new-partition.js'
-import { placeReplicas } from './replica-placement.js'
+} from '../../protocol/schema/create-partitions.ts'
+import { apiError, duplicates, NO_ERROR, toApiError } from '../api-error.ts'
+import type { Decision, DecisionContext } from '../decision.ts'
+import { MAX_PARTITIONS_PER_BATCH } from './create-topics.ts'
+import { newPartition, requireAssignable } from './new-partition.ts'
+import { placeReplicas } from './replica-placement.ts'
 
 type TopicRequest = CreatePartitionsRequest['topics'][number]
 type TopicResponse = CreatePartitionsResponse['results'][number]

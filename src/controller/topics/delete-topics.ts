@@ -1,13 +1,13 @@
-import type { NewRecord } from '../../metadata/record.js'
-import type { TopicImage } from '../../metadata/topic.js'
-import { ZERO_UUID } from '../../protocol/codec/index.js'
-import { ErrorCode } from '../../protocol/errors.js'
+import type { NewRecord } from '../../metadata/record.ts'
+import type { TopicImage } from '../../metadata/topic.ts'
+import { ZERO_UUID } from '../../protocol/codec/index.ts'
+import { ErrorCode } from '../../protocol/errors.ts'
 import type {
   DeleteTopicsRequest,
   DeleteTopicsResponse,
-} from '../../protocol/schema/delete-topics.js'
-import { type ApiError, apiError, duplicates, errorOf } from '../api-error.js'
-import type { Decision, DecisionContext } from '../decision.js'
+} from '../../protocol/schema/delete-topics.ts'
+import { type ApiError, apiError, duplicates, errorOf } from '../api-error.ts'
+import type { Decision, DecisionContext } from '../decision.ts'
 
 type TopicResponse = DeleteTopicsResponse['responses'][number]
 type Respond = (name: string | null, topicId: string, error: ApiError) => void

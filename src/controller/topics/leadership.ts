@@ -1,13 +1,13 @@
-import { ConfigResourceType } from '../../metadata/config/resource.js'
-import { isElrEnabled } from '../../metadata/features.js'
-import type { MetadataImage } from '../../metadata/image.js'
-import { hasOnlineDirectory } from '../../metadata/partition-record.js'
-import type { NewRecord } from '../../metadata/record.js'
-import { recordVersions } from '../../metadata/record-versions.js'
-import { NO_LEADER, type PartitionImage, type TopicImage } from '../../metadata/topic.js'
-import { effectiveTopicConfig } from '../configs/effective-config.js'
-import type { DecisionContext } from '../decision.js'
-import { type PartitionTarget, partitionChange } from './partition-change.js'
+import { ConfigResourceType } from '../../metadata/config/resource.ts'
+import { isElrEnabled } from '../../metadata/features.ts'
+import type { MetadataImage } from '../../metadata/image.ts'
+import { hasOnlineDirectory } from '../../metadata/partition-record.ts'
+import type { NewRecord } from '../../metadata/record.ts'
+import { recordVersions } from '../../metadata/record-versions.ts'
+import { NO_LEADER, type PartitionImage, type TopicImage } from '../../metadata/topic.ts'
+import { effectiveTopicConfig } from '../configs/effective-config.ts'
+import type { DecisionContext } from '../decision.ts'
+import { type PartitionTarget, partitionChange } from './partition-change.ts'
 
 /** A broker state change that requires leader or ISR changes. */
 export interface BrokerEvent {

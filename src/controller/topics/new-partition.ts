@@ -1,9 +1,9 @@
-import type { MetadataImage } from '../../metadata/image.js'
-import { DirectoryId } from '../../metadata/partition-record.js'
-import { LeaderRecoveryState, type PartitionImage } from '../../metadata/topic.js'
-import { ErrorCode, KafkaError } from '../../protocol/errors.js'
-import { isActive } from './leadership.js'
-import { isCordoned } from './replica-placement.js'
+import type { MetadataImage } from '../../metadata/image.ts'
+import { DirectoryId } from '../../metadata/partition-record.ts'
+import { LeaderRecoveryState, type PartitionImage } from '../../metadata/topic.ts'
+import { ErrorCode, KafkaError } from '../../protocol/errors.ts'
+import { isActive } from './leadership.ts'
+import { isCordoned } from './replica-placement.ts'
 
 function invalid(message: string): KafkaError {
   return new KafkaError(ErrorCode.INVALID_REPLICA_ASSIGNMENT, message)

@@ -1,9 +1,9 @@
-import { mergePartition } from '../../metadata/partition-record.js'
-import { decodeRecord, encodeRecord, type NewRecord } from '../../metadata/record.js'
-import type { PartitionImage } from '../../metadata/topic.js'
-import { LeaderRecoveryState, NO_LEADER } from '../../metadata/topic.js'
-import { invariant } from '../../util/invariant.js'
-import { type Assignment, completeReassignment } from './reassignment.js'
+import { mergePartition } from '../../metadata/partition-record.ts'
+import { decodeRecord, encodeRecord, type NewRecord } from '../../metadata/record.ts'
+import type { PartitionImage } from '../../metadata/topic.ts'
+import { LeaderRecoveryState, NO_LEADER } from '../../metadata/topic.ts'
+import { invariant } from '../../util/invariant.ts'
+import { type Assignment, completeReassignment } from './reassignment.ts'
 
 type ChangeRecord = Extract<NewRecord, { type: 'PartitionChangeRecord' }>
 type Change = { -readonly [K in keyof ChangeRecord['data']]: ChangeRecord['data'][K] }

@@ -1,5 +1,5 @@
-import type { PartitionImage } from '../../metadata/topic.js'
-import { ErrorCode, KafkaError } from '../../protocol/errors.js'
+import type { PartitionImage } from '../../metadata/topic.ts'
+import { ErrorCode, KafkaError } from '../../protocol/errors.ts'
 
 /** A partition's replicas, their directories and the ISR. */
 export type Assignment = Pick<

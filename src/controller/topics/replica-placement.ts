@@ -1,18 +1,17 @@
-import type { Random } from '../../env/random.js'
-import type { BrokerRegistration } from '../../metadata/cluster.js'
-import type { MetadataImage } from '../../metadata/image.js'
-import { ErrorCode, KafkaError } from '../../protocol/errors.js'
+import type { Random } from '../../env/random.ts'
+import type { BrokerRegistration } from '../../metadata/cluster.ts'
+import type { MetadataImage } from '../../metadata/image.ts'
+import { ErrorCode, KafkaError } from '../../protocol/errors.ts'
 
 /** Brokers in a fixed order. Each partition starts one position further along. */
 class BrokerList {
   #offset = 0
   #epoch = 0
   #index = 0
+  private readonly ids: number[]
 
-  constructor(
-    private readonly ids: number[],
-    random: Random,
-  ) {
+  constructor(ids: number[], random: Random) {
+    this.ids = ids
     ids.sort((a, b) => a - b)
     if (ids.length > 0) this.#offset = random.int(ids.length)
   }
@@ -82,12 +81,14 @@ function racksOf(brokers: readonly BrokerRegistration[], random: Random): Rack[]
 class StripedPlacer {
   #epoch = 0
   #offset: number
+  private readonly racks: Rack[]
+  private readonly unfencedBrokers: number
+  private readonly random: Random
 
-  constructor(
-    private readonly racks: Rack[],
-    private readonly unfencedBrokers: number,
-    private readonly random: Random,
-  ) {
+  constructor(racks: Rack[], unfencedBrokers: number, random: Random) {
+    this.racks = racks
+    this.unfencedBrokers = unfencedBrokers
+    this.random = random
     this.#offset = random.int(racks.length)
   }
 

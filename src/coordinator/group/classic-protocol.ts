@@ -1,25 +1,29 @@
-import type { ErrorCode } from '../../protocol/errors.js'
-import type { HeartbeatRequest } from '../../protocol/schema/heartbeat.js'
-import type { JoinGroupRequest } from '../../protocol/schema/join-group.js'
-import type { LeaveGroupRequest } from '../../protocol/schema/leave-group.js'
-import type { SyncGroupRequest } from '../../protocol/schema/sync-group.js'
-import type { Outcome } from '../runtime/state-machine.js'
-import type { ClassicGroups } from './classic/classic-groups.js'
-import type { LeaveResponse } from './classic/leave.js'
-import type { JoinResponse, SyncResponse } from './classic/responses.js'
-import { ConsumerGroup } from './consumer/consumer-group.js'
-import type { ConsumerGroups } from './consumer/consumer-groups.js'
-import type { MayDescribe } from './consumer/regex-subscriptions.js'
-import type { GroupRequestContext } from './group-services.js'
-import type { GroupStore } from './group-store.js'
+import type { ErrorCode } from '../../protocol/errors.ts'
+import type { HeartbeatRequest } from '../../protocol/schema/heartbeat.ts'
+import type { JoinGroupRequest } from '../../protocol/schema/join-group.ts'
+import type { LeaveGroupRequest } from '../../protocol/schema/leave-group.ts'
+import type { SyncGroupRequest } from '../../protocol/schema/sync-group.ts'
+import type { Outcome } from '../runtime/state-machine.ts'
+import type { ClassicGroups } from './classic/classic-groups.ts'
+import type { LeaveResponse } from './classic/leave.ts'
+import type { JoinResponse, SyncResponse } from './classic/responses.ts'
+import { ConsumerGroup } from './consumer/consumer-group.ts'
+import type { ConsumerGroups } from './consumer/consumer-groups.ts'
+import type { MayDescribe } from './consumer/regex-subscriptions.ts'
+import type { GroupRequestContext } from './group-services.ts'
+import type { GroupStore } from './group-store.ts'
 
 /** Routes classic protocol requests, which classic and consumer groups both accept (KIP-848). */
 export class ClassicProtocol {
-  constructor(
-    private readonly groups: GroupStore,
-    private readonly classic: ClassicGroups,
-    private readonly consumer: ConsumerGroups,
-  ) {}
+  private readonly groups: GroupStore
+  private readonly classic: ClassicGroups
+  private readonly consumer: ConsumerGroups
+
+  constructor(groups: GroupStore, classic: ClassicGroups, consumer: ConsumerGroups) {
+    this.groups = groups
+    this.classic = classic
+    this.consumer = consumer
+  }
 
   /** @param mayDescribe checks whether the client is authorized to describe a topic */
   join(

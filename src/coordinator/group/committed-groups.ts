@@ -1,11 +1,11 @@
-import type { OffsetCommitKey } from '../../protocol/schema/group-records.js'
-import type { CoordinatorRecord } from '../runtime/record.js'
-import { consumerGroupReplay } from './consumer/replay.js'
-import type { GroupServices } from './group-services.js'
-import { GroupStore } from './group-store.js'
-import { type CommittedOffset, OffsetState } from './offsets/offset-state.js'
-import { shareGroupReplay } from './share/replay.js'
-import { streamsGroupReplay } from './streams/replay.js'
+import type { OffsetCommitKey } from '../../protocol/schema/group-records.ts'
+import type { CoordinatorRecord } from '../runtime/record.ts'
+import { consumerGroupReplay } from './consumer/replay.ts'
+import type { GroupServices } from './group-services.ts'
+import { GroupStore } from './group-store.ts'
+import { type CommittedOffset, OffsetState } from './offsets/offset-state.ts'
+import { shareGroupReplay } from './share/replay.ts'
+import { streamsGroupReplay } from './streams/replay.ts'
 
 /**
  * A copy of one partition's groups and offsets at its high watermark, which reads use.
@@ -15,8 +15,10 @@ export class CommittedGroups {
   readonly groups = new GroupStore()
   readonly offsetState = new OffsetState()
   readonly #replays: readonly { replay(record: CoordinatorRecord): boolean }[]
+  private readonly services: GroupServices
 
-  constructor(private readonly services: GroupServices) {
+  constructor(services: GroupServices) {
+    this.services = services
     const onMemberRemoved = (): void => {}
     this.#replays = [
       consumerGroupReplay(this.groups, onMemberRemoved),

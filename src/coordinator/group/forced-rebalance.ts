@@ -1,14 +1,14 @@
-import { ErrorCode, KafkaError } from '../../protocol/errors.js'
-import { EMPTY_OUTCOME, type Outcome } from '../runtime/state-machine.js'
-import type { ClassicGroups } from './classic/classic-groups.js'
-import { ConsumerGroup } from './consumer/consumer-group.js'
+import { ErrorCode, KafkaError } from '../../protocol/errors.ts'
+import { EMPTY_OUTCOME, type Outcome } from '../runtime/state-machine.ts'
+import type { ClassicGroups } from './classic/classic-groups.ts'
+import { ConsumerGroup } from './consumer/consumer-group.ts'
 import {
   groupEpochRecord,
   targetAssignmentMetadataRecord,
   targetAssignmentRecord,
-} from './consumer/records.js'
-import type { GroupServices } from './group-services.js'
-import { NO_TARGET } from './modern/assignor.js'
+} from './consumer/records.ts'
+import type { GroupServices } from './group-services.ts'
+import { NO_TARGET } from './modern/assignor.ts'
 
 const REVOCATION_CHECK_MS = 20
 

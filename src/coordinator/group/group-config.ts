@@ -1,5 +1,5 @@
-import type { BrokerConfig } from '../../metadata/config/broker-config.js'
-import { assignorsByName } from './consumer/assignors.js'
+import type { BrokerConfig } from '../../metadata/config/broker-config.ts'
+import { assignorsByName } from './consumer/assignors.ts'
 
 /** The group types with server-side assignment, as named in their configs. */
 export type ModernGroupKind = 'consumer' | 'share' | 'streams'

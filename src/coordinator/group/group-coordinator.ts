@@ -1,29 +1,29 @@
-import type { Input } from '../../protocol/codec/index.js'
-import { ErrorCode, type KafkaError } from '../../protocol/errors.js'
-import type { ConsumerGroupHeartbeatRequest } from '../../protocol/schema/consumer-group-heartbeat.js'
-import type { DeleteGroupsResponse } from '../../protocol/schema/delete-groups.js'
-import type { HeartbeatRequest, HeartbeatResponse } from '../../protocol/schema/heartbeat.js'
-import type { JoinGroupRequest, JoinGroupResponse } from '../../protocol/schema/join-group.js'
-import type { LeaveGroupRequest, LeaveGroupResponse } from '../../protocol/schema/leave-group.js'
-import type { ListGroupsRequest, ListGroupsResponse } from '../../protocol/schema/list-groups.js'
-import type { OffsetCommitRequest } from '../../protocol/schema/offset-commit.js'
-import type { OffsetDeleteRequest } from '../../protocol/schema/offset-delete.js'
-import type { SyncGroupRequest, SyncGroupResponse } from '../../protocol/schema/sync-group.js'
-import type { TxnOffsetCommitRequest } from '../../protocol/schema/txn-offset-commit.js'
-import { messageOf } from '../response-error.js'
-import { joinError, syncError } from './classic/responses.js'
-import { consumerDescribeError, type DescribedConsumerGroup } from './consumer/description.js'
+import type { Input } from '../../protocol/codec/index.ts'
+import { ErrorCode, type KafkaError } from '../../protocol/errors.ts'
+import type { ConsumerGroupHeartbeatRequest } from '../../protocol/schema/consumer-group-heartbeat.ts'
+import type { DeleteGroupsResponse } from '../../protocol/schema/delete-groups.ts'
+import type { HeartbeatRequest, HeartbeatResponse } from '../../protocol/schema/heartbeat.ts'
+import type { JoinGroupRequest, JoinGroupResponse } from '../../protocol/schema/join-group.ts'
+import type { LeaveGroupRequest, LeaveGroupResponse } from '../../protocol/schema/leave-group.ts'
+import type { ListGroupsRequest, ListGroupsResponse } from '../../protocol/schema/list-groups.ts'
+import type { OffsetCommitRequest } from '../../protocol/schema/offset-commit.ts'
+import type { OffsetDeleteRequest } from '../../protocol/schema/offset-delete.ts'
+import type { SyncGroupRequest, SyncGroupResponse } from '../../protocol/schema/sync-group.ts'
+import type { TxnOffsetCommitRequest } from '../../protocol/schema/txn-offset-commit.ts'
+import { messageOf } from '../response-error.ts'
+import { joinError, syncError } from './classic/responses.ts'
+import { consumerDescribeError, type DescribedConsumerGroup } from './consumer/description.ts'
 import {
   type ConsumerHeartbeatResponse,
   consumerHeartbeatError,
   requireValidHeartbeat,
-} from './consumer/heartbeat.js'
-import type { MayDescribe } from './consumer/regex-subscriptions.js'
-import type { GroupCoordinatorConfig } from './group-config.js'
-import { type GroupCoordinatorOptions, GroupPartitions } from './group-partitions.js'
-import { type DescribedGroup, describeError } from './group-queries.js'
-import type { GroupRequestContext } from './group-services.js'
-import { fetchOffsets } from './offsets/offset-fetch.js'
+} from './consumer/heartbeat.ts'
+import type { MayDescribe } from './consumer/regex-subscriptions.ts'
+import type { GroupCoordinatorConfig } from './group-config.ts'
+import { type GroupCoordinatorOptions, GroupPartitions } from './group-partitions.ts'
+import { type DescribedGroup, describeError } from './group-queries.ts'
+import type { GroupRequestContext } from './group-services.ts'
+import { fetchOffsets } from './offsets/offset-fetch.ts'
 import {
   type OffsetCommitResult,
   type OffsetDeleteResult,
@@ -33,17 +33,17 @@ import {
   type TxnOffsetCommitResult,
   txnOffsetCommitError,
   txnOffsetCommitOperation,
-} from './offsets/responses.js'
-import { type LatestOffsets, OffsetDescriptions } from './share/offset-descriptions.js'
-import { ShareGroupCoordinator } from './share/share-group-coordinator.js'
-import { StreamsGroupCoordinator } from './streams/streams-group-coordinator.js'
+} from './offsets/responses.ts'
+import { type LatestOffsets, OffsetDescriptions } from './share/offset-descriptions.ts'
+import { ShareGroupCoordinator } from './share/share-group-coordinator.ts'
+import { StreamsGroupCoordinator } from './streams/streams-group-coordinator.ts'
 
-export type { DescribedConsumerGroup } from './consumer/description.js'
-export type { DescribedGroup } from './group-queries.js'
+export type { DescribedConsumerGroup } from './consumer/description.ts'
+export type { DescribedGroup } from './group-queries.ts'
 export type {
   OffsetFetchGroup,
   OffsetFetchGroupResult,
-} from './offsets/responses.js'
+} from './offsets/responses.ts'
 
 export type DeletedGroup = Input<typeof DeleteGroupsResponse>['results'][number]
 

@@ -1,8 +1,8 @@
-import { LogRateLimiter } from '../../env/log-rate-limiter.js'
-import type { Logger } from '../../env/logger.js'
-import type { Clock } from '../../env/time/clock.js'
-import type { Peer } from '../../network/handler.js'
-import type { AnyGroup } from './group-store.js'
+import { LogRateLimiter } from '../../env/log-rate-limiter.ts'
+import type { Logger } from '../../env/logger.ts'
+import type { Clock } from '../../env/time/clock.ts'
+import type { Peer } from '../../network/handler.ts'
+import type { AnyGroup } from './group-store.ts'
 
 const RETENTION_MS = 5 * 60_000
 const MAX_LIST_LENGTH = 200
@@ -32,11 +32,12 @@ export class GroupIncidents {
     Map<GroupIncident['kind'], { text: string; memberId: string | undefined; atMs: number }>
   >()
   readonly #limiter: LogRateLimiter
+  private readonly clock: Clock
+  private readonly logger: Logger
 
-  constructor(
-    private readonly clock: Clock,
-    private readonly logger: Logger,
-  ) {
+  constructor(clock: Clock, logger: Logger) {
+    this.clock = clock
+    this.logger = logger
     this.#limiter = new LogRateLimiter(clock, { periodMs: 60_000, maxMessages: 10 })
   }
 
@@ -92,8 +93,11 @@ export class ExpiredMembers {
   #all: readonly Expiry[] = []
   /** The latest expiries, also of clients that have rejoined or disconnected. Times are monotonic. */
   recent: readonly Pick<Expiry, 'groupId' | 'atMs'>[] = []
+  private readonly clock: Clock
 
-  constructor(private readonly clock: Clock) {}
+  constructor(clock: Clock) {
+    this.clock = clock
+  }
 
   list(): ExpiredMember[] {
     return this.#all

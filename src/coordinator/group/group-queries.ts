@@ -1,17 +1,17 @@
-import type { Input } from '../../protocol/codec/index.js'
-import { ErrorCode } from '../../protocol/errors.js'
-import type { DescribeGroupsResponse } from '../../protocol/schema/describe-groups.js'
-import type { ListGroupsResponse } from '../../protocol/schema/list-groups.js'
-import { ClassicGroup, CONSUMER_PROTOCOL_TYPE } from './classic/classic-group.js'
-import type { ClassicMember } from './classic/classic-member.js'
-import { ConsumerGroup } from './consumer/consumer-group.js'
-import { type DescribedConsumerGroup, describedConsumerGroup } from './consumer/description.js'
-import type { GroupServices } from './group-services.js'
-import type { AnyGroup, GroupStore } from './group-store.js'
-import { type DescribedShareGroup, describedShareGroup } from './share/description.js'
-import { ShareGroup } from './share/share-group.js'
-import type { StateTopics } from './share/state-partitions.js'
-import { type DescribedStreamsGroup, describedStreamsGroup } from './streams/description.js'
+import type { Input } from '../../protocol/codec/index.ts'
+import { ErrorCode } from '../../protocol/errors.ts'
+import type { DescribeGroupsResponse } from '../../protocol/schema/describe-groups.ts'
+import type { ListGroupsResponse } from '../../protocol/schema/list-groups.ts'
+import { ClassicGroup, CONSUMER_PROTOCOL_TYPE } from './classic/classic-group.ts'
+import type { ClassicMember } from './classic/classic-member.ts'
+import { ConsumerGroup } from './consumer/consumer-group.ts'
+import { type DescribedConsumerGroup, describedConsumerGroup } from './consumer/description.ts'
+import type { GroupServices } from './group-services.ts'
+import type { AnyGroup, GroupStore } from './group-store.ts'
+import { type DescribedShareGroup, describedShareGroup } from './share/description.ts'
+import { ShareGroup } from './share/share-group.ts'
+import type { StateTopics } from './share/state-partitions.ts'
+import { type DescribedStreamsGroup, describedStreamsGroup } from './streams/description.ts'
 
 export type DescribedGroup = Input<typeof DescribeGroupsResponse>['groups'][number]
 export type ListedGroup = Input<typeof ListGroupsResponse>['groups'][number]
@@ -37,11 +37,14 @@ export interface GroupFilter {
 
 /** Lists and describes the groups of one partition. */
 export class GroupQueries {
+  private readonly groups: GroupStore
+  private readonly services: GroupServices
+
   /** @param groups the committed groups */
-  constructor(
-    private readonly groups: GroupStore,
-    private readonly services: GroupServices,
-  ) {}
+  constructor(groups: GroupStore, services: GroupServices) {
+    this.groups = groups
+    this.services = services
+  }
 
   describe(groupId: string, apiVersion: number): DescribedGroup {
     const group = this.groups.get(groupId)

@@ -3,15 +3,15 @@ import {
   type GroupMetadataValue,
   OffsetCommitKey,
   type OffsetCommitValue,
-} from '../../protocol/schema/group-records.js'
-import type { CoordinatorRecord } from '../runtime/record.js'
-import { ClassicGroup } from './classic/classic-group.js'
-import { ConsumerGroup } from './consumer/consumer-group.js'
-import { groupTombstones } from './consumer/records.js'
-import type { AnyGroup } from './group-store.js'
-import { groupTombstones as shareGroupTombstones } from './share/records.js'
-import { ShareGroup } from './share/share-group.js'
-import { groupTombstones as streamsGroupTombstones } from './streams/records.js'
+} from '../../protocol/schema/group-records.ts'
+import type { CoordinatorRecord } from '../runtime/record.ts'
+import { ClassicGroup } from './classic/classic-group.ts'
+import { ConsumerGroup } from './consumer/consumer-group.ts'
+import { groupTombstones } from './consumer/records.ts'
+import type { AnyGroup } from './group-store.ts'
+import { groupTombstones as shareGroupTombstones } from './share/records.ts'
+import { ShareGroup } from './share/share-group.ts'
+import { groupTombstones as streamsGroupTombstones } from './streams/records.ts'
 
 /** The record versions that Kafka 4.4 writes. */
 const GROUP_METADATA_VERSION = 3

@@ -1,5 +1,5 @@
-import { ZERO_UUID } from '../../protocol/codec/index.js'
-import { ErrorCode, KafkaError } from '../../protocol/errors.js'
+import { ZERO_UUID } from '../../protocol/codec/index.ts'
+import { ErrorCode, KafkaError } from '../../protocol/errors.ts'
 import {
   GroupMetadataKey,
   type GroupMetadataValue,
@@ -7,35 +7,35 @@ import {
   type LegacyOffsetCommitValue,
   OffsetCommitKey,
   type OffsetCommitValue,
-} from '../../protocol/schema/group-records.js'
-import type { CoordinatorRecord } from '../runtime/record.js'
+} from '../../protocol/schema/group-records.ts'
+import type { CoordinatorRecord } from '../runtime/record.ts'
 import {
   EMPTY_OUTCOME,
   type Outcome,
   type RecordOrigin,
   type StateMachine,
   type TimerProgress,
-} from '../runtime/state-machine.js'
-import { ClassicGroups } from './classic/classic-groups.js'
-import { ClassicProtocol } from './classic-protocol.js'
-import { CommittedGroups } from './committed-groups.js'
-import { ConsumerGroups } from './consumer/consumer-groups.js'
-import { consumerGroupReplay } from './consumer/replay.js'
-import { forceRebalance } from './forced-rebalance.js'
-import type { GroupMetadataChange } from './group-metadata.js'
-import { GroupQueries } from './group-queries.js'
-import { NO_EXPIRATION, tombstonesOf } from './group-records.js'
-import type { GroupServices } from './group-services.js'
-import type { GroupStore, GroupWithOffsets } from './group-store.js'
-import type { MemberConnections } from './member-connections.js'
-import { expirationTombstones } from './offsets/expiration.js'
-import { GroupOffsets } from './offsets/group-offsets.js'
-import { committedOffset, OffsetState } from './offsets/offset-state.js'
-import { shareGroupReplay } from './share/replay.js'
-import { ShareGroups } from './share/share-groups.js'
-import { includesAnyTopic } from './share/state-partitions.js'
-import { streamsGroupReplay } from './streams/replay.js'
-import { StreamsGroups } from './streams/streams-groups.js'
+} from '../runtime/state-machine.ts'
+import { ClassicGroups } from './classic/classic-groups.ts'
+import { ClassicProtocol } from './classic-protocol.ts'
+import { CommittedGroups } from './committed-groups.ts'
+import { ConsumerGroups } from './consumer/consumer-groups.ts'
+import { consumerGroupReplay } from './consumer/replay.ts'
+import { forceRebalance } from './forced-rebalance.ts'
+import type { GroupMetadataChange } from './group-metadata.ts'
+import { GroupQueries } from './group-queries.ts'
+import { NO_EXPIRATION, tombstonesOf } from './group-records.ts'
+import type { GroupServices } from './group-services.ts'
+import type { GroupStore, GroupWithOffsets } from './group-store.ts'
+import type { MemberConnections } from './member-connections.ts'
+import { expirationTombstones } from './offsets/expiration.ts'
+import { GroupOffsets } from './offsets/group-offsets.ts'
+import { committedOffset, OffsetState } from './offsets/offset-state.ts'
+import { shareGroupReplay } from './share/replay.ts'
+import { ShareGroups } from './share/share-groups.ts'
+import { includesAnyTopic } from './share/state-partitions.ts'
+import { streamsGroupReplay } from './streams/replay.ts'
+import { StreamsGroups } from './streams/streams-groups.ts'
 
 /** Maximum number of tombstones per operation, which bounds its time on the event loop. */
 export const MAX_TOMBSTONES = 1000
@@ -58,8 +58,10 @@ export class GroupStateMachine implements StateMachine {
   readonly #consumerReplay: ReturnType<typeof consumerGroupReplay>
   readonly #shareReplay: ReturnType<typeof shareGroupReplay>
   readonly #streamsReplay: ReturnType<typeof streamsGroupReplay>
+  private readonly services: GroupServices
 
-  constructor(private readonly services: GroupServices) {
+  constructor(services: GroupServices) {
+    this.services = services
     this.groups = services.groups
     this.connections = services.connections
     this.classic = new ClassicGroups(services)

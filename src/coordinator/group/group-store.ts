@@ -1,9 +1,9 @@
-import { ErrorCode, KafkaError } from '../../protocol/errors.js'
-import { inTimelineOrder, javaHashCode } from '../../protocol/java/hash.js'
-import { ClassicGroup } from './classic/classic-group.js'
-import { ConsumerGroup } from './consumer/consumer-group.js'
-import { ShareGroup } from './share/share-group.js'
-import { StreamsGroup } from './streams/streams-group.js'
+import { ErrorCode, KafkaError } from '../../protocol/errors.ts'
+import { inTimelineOrder, javaHashCode } from '../../protocol/java/hash.ts'
+import { ClassicGroup } from './classic/classic-group.ts'
+import { ConsumerGroup } from './consumer/consumer-group.ts'
+import { ShareGroup } from './share/share-group.ts'
+import { StreamsGroup } from './streams/streams-group.ts'
 
 /** A group that consumers can join. */
 export type Group = ClassicGroup | ConsumerGroup

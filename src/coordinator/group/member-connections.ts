@@ -1,24 +1,24 @@
-import type { Logger } from '../../env/logger.js'
-import type { Clocks } from '../../env/time/clock.js'
-import { ErrorCode } from '../../protocol/errors.js'
+import type { Logger } from '../../env/logger.ts'
+import type { Clocks } from '../../env/time/clock.ts'
+import { ErrorCode } from '../../protocol/errors.ts'
 import {
   EMPTY_OUTCOME,
   type StateMachineContext,
   type TimerId,
   type TimerProgress,
-} from '../runtime/state-machine.js'
-import { ClassicGroup } from './classic/classic-group.js'
-import { ConsumerGroup } from './consumer/consumer-group.js'
-import type { GroupCoordinatorConfig } from './group-config.js'
+} from '../runtime/state-machine.ts'
+import { ClassicGroup } from './classic/classic-group.ts'
+import { ConsumerGroup } from './consumer/consumer-group.ts'
+import type { GroupCoordinatorConfig } from './group-config.ts'
 import {
   ExpiredMembers,
   type GroupIncident,
   GroupIncidents,
   type MemberPeer,
-} from './group-incidents.js'
-import type { AnyGroup, GroupStore } from './group-store.js'
-import { LEAVING_STATIC_MEMBER_EPOCH } from './modern/modern-member.js'
-import { ShareGroup } from './share/share-group.js'
+} from './group-incidents.ts'
+import type { AnyGroup, GroupStore } from './group-store.ts'
+import { LEAVING_STATIC_MEMBER_EPOCH } from './modern/modern-member.ts'
+import { ShareGroup } from './share/share-group.ts'
 
 /** Time in ms that a member gets to reconnect before a warning names it. */
 const WARNING_DELAY_MS = 1000
@@ -78,8 +78,10 @@ export class MemberConnections {
   readonly #groups = new WeakMap<AnyGroup, GroupConnections>()
   readonly incidents: GroupIncidents
   readonly expired: ExpiredMembers
+  private readonly services: Services
 
-  constructor(private readonly services: Services) {
+  constructor(services: Services) {
+    this.services = services
     this.incidents = new GroupIncidents(services.clocks.pacing, services.logger)
     this.expired = new ExpiredMembers(services.clocks.pacing)
   }

@@ -2,8 +2,8 @@ import {
   bucketsOfGrownConcurrentMap,
   inHashOrder,
   topicPartitionHashCode,
-} from '../../protocol/java/hash.js'
-import type { GroupCoordinatorConfig } from './group-config.js'
+} from '../../protocol/java/hash.ts'
+import type { GroupCoordinatorConfig } from './group-config.ts'
 
 /** The internal topic that stores groups and their offsets. */
 export const OFFSETS_TOPIC = '__consumer_offsets'

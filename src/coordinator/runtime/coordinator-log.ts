@@ -1,7 +1,7 @@
-import type { KafkaError } from '../../protocol/errors.js'
-import type { LogSlice, TransactionContext } from '../../storage/log/log.js'
-import type { VerificationGuard } from '../../storage/producer/transaction-verification.js'
-import type { TransactionalWriter } from './transaction.js'
+import type { KafkaError } from '../../protocol/errors.ts'
+import type { LogSlice, TransactionContext } from '../../storage/log/log.ts'
+import type { VerificationGuard } from '../../storage/producer/transaction-verification.ts'
+import type { TransactionalWriter } from './transaction.ts'
 
 /** Called once, when an append has been written or has failed without writing anything. */
 export type CoordinatorAppendCallback = (error: KafkaError | null) => void

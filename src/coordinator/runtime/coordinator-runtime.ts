@@ -1,11 +1,11 @@
-import { type EventLoop, WorkBudget } from '../../env/time/scheduler.js'
-import { ErrorCode, KafkaError } from '../../protocol/errors.js'
-import { Mutex } from '../../util/mutex.js'
-import type { CoordinatorLog } from './coordinator-log.js'
-import { REPLAY_BYTES_PER_SLICE, type ReplayLimits } from './log-replay.js'
-import { PartitionCoordinator, type PartitionCoordinatorOptions } from './partition-coordinator.js'
-import type { Operation, StateMachine } from './state-machine.js'
-import type { TransactionalWriter, TransactionEnd } from './transaction.js'
+import { type EventLoop, WorkBudget } from '../../env/time/scheduler.ts'
+import { ErrorCode, KafkaError } from '../../protocol/errors.ts'
+import { Mutex } from '../../util/mutex.ts'
+import type { CoordinatorLog } from './coordinator-log.ts'
+import { REPLAY_BYTES_PER_SLICE, type ReplayLimits } from './log-replay.ts'
+import { PartitionCoordinator, type PartitionCoordinatorOptions } from './partition-coordinator.ts'
+import type { Operation, StateMachine } from './state-machine.ts'
+import type { TransactionalWriter, TransactionEnd } from './transaction.ts'
 
 export type CoordinatorRuntimeOptions<S extends StateMachine> = Omit<
   PartitionCoordinatorOptions<S>,
@@ -27,8 +27,10 @@ export class CoordinatorRuntime<S extends StateMachine> {
   readonly #led = new Map<number, LedPartition<S>>()
   readonly #replayLimits: ReplayLimits
   #closed = false
+  private readonly options: CoordinatorRuntimeOptions<S>
 
-  constructor(private readonly options: CoordinatorRuntimeOptions<S>) {
+  constructor(options: CoordinatorRuntimeOptions<S>) {
+    this.options = options
     const loop: EventLoop = { atTurnEnd: (task) => options.clocks.pacing.after(0, task) }
     this.#replayLimits = { lock: new Mutex(), budget: new WorkBudget(REPLAY_BYTES_PER_SLICE, loop) }
   }

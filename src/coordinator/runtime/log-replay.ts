@@ -1,5 +1,5 @@
-import type { Logger } from '../../env/logger.js'
-import type { WorkBudget } from '../../env/time/scheduler.js'
+import type { Logger } from '../../env/logger.ts'
+import type { WorkBudget } from '../../env/time/scheduler.ts'
 import {
   batchesOf,
   ControlRecordType,
@@ -11,14 +11,14 @@ import {
   nextOffset,
   producerId,
   recordsOf,
-} from '../../protocol/records/index.js'
-import { readIfRetained } from '../../storage/log/log.js'
-import { invariant } from '../../util/invariant.js'
-import { isPromise } from '../../util/is-promise.js'
-import type { Mutex } from '../../util/mutex.js'
-import type { CoordinatorLog } from './coordinator-log.js'
-import { type CoordinatorRecordTypes, decodeCoordinatorRecord } from './record.js'
-import type { StateMachine } from './state-machine.js'
+} from '../../protocol/records/index.ts'
+import { readIfRetained } from '../../storage/log/log.ts'
+import { invariant } from '../../util/invariant.ts'
+import { isPromise } from '../../util/is-promise.ts'
+import type { Mutex } from '../../util/mutex.ts'
+import type { CoordinatorLog } from './coordinator-log.ts'
+import { type CoordinatorRecordTypes, decodeCoordinatorRecord } from './record.ts'
+import type { StateMachine } from './state-machine.ts'
 
 const MAX_READ_BYTES = 64 * 1024
 /** Bytes replayed before yielding to the event loop. */
@@ -43,8 +43,11 @@ export interface LogReplayOptions {
 /** Replays a partition's log into a state machine, slice by slice. */
 export class LogReplay {
   #cancelled = false
+  private readonly options: LogReplayOptions
 
-  constructor(private readonly options: LogReplayOptions) {}
+  constructor(options: LogReplayOptions) {
+    this.options = options
+  }
 
   /** Stops the replay without calling `done`. */
   cancel(): void {

@@ -1,31 +1,31 @@
-import type { Logger } from '../../env/logger.js'
-import type { Clocks } from '../../env/time/clock.js'
-import { failureFields } from '../../network/failure-fields.js'
-import { asKafkaError } from '../../network/unexpected-error.js'
-import { ErrorCode, KafkaError } from '../../protocol/errors.js'
+import type { Logger } from '../../env/logger.ts'
+import type { Clocks } from '../../env/time/clock.ts'
+import { failureFields } from '../../network/failure-fields.ts'
+import { asKafkaError } from '../../network/unexpected-error.ts'
+import { ErrorCode, KafkaError } from '../../protocol/errors.ts'
 import {
   buildBatch,
   type CompressionType,
   NO_PRODUCER_EPOCH,
   NO_PRODUCER_ID,
-} from '../../protocol/records/index.js'
-import { CommitQueue } from '../../storage/log/commit-queue.js'
-import type { TransactionContext } from '../../storage/log/log.js'
-import { invariant } from '../../util/invariant.js'
-import { Queue } from '../../util/queue.js'
-import { isLeadershipLoss } from '../response-error.js'
-import type { CoordinatorLog } from './coordinator-log.js'
-import { LogReplay, type ReplayLimits } from './log-replay.js'
-import { type CoordinatorRecordTypes, encodeCoordinatorRecords } from './record.js'
+} from '../../protocol/records/index.ts'
+import { CommitQueue } from '../../storage/log/commit-queue.ts'
+import type { TransactionContext } from '../../storage/log/log.ts'
+import { invariant } from '../../util/invariant.ts'
+import { Queue } from '../../util/queue.ts'
+import { isLeadershipLoss } from '../response-error.ts'
+import type { CoordinatorLog } from './coordinator-log.ts'
+import { LogReplay, type ReplayLimits } from './log-replay.ts'
+import { type CoordinatorRecordTypes, encodeCoordinatorRecords } from './record.ts'
 import {
   EMPTY_OUTCOME,
   type Operation,
   type Outcome,
   type StateMachine,
   type StateMachineContext,
-} from './state-machine.js'
-import { PartitionTimers } from './timers.js'
-import { markerOf, type TransactionalProducer, type TransactionEnd } from './transaction.js'
+} from './state-machine.ts'
+import { PartitionTimers } from './timers.ts'
+import { markerOf, type TransactionalProducer, type TransactionEnd } from './transaction.ts'
 
 export interface PartitionCoordinatorOptions<S extends StateMachine> {
   readonly log: CoordinatorLog
@@ -106,8 +106,10 @@ export class PartitionCoordinator<S extends StateMachine> {
   #isRunning = false
   readonly #replay: LogReplay
   readonly #unwatch: () => void
+  private readonly options: PartitionCoordinatorOptions<S>
 
-  constructor(private readonly options: PartitionCoordinatorOptions<S>) {
+  constructor(options: PartitionCoordinatorOptions<S>) {
+    this.options = options
     const { log, clocks, logger } = options
     this.#appliedOffset = log.logStartOffset
     const timeout = { clock: clocks.pacing, ms: options.commitTimeoutMs }

@@ -1,11 +1,14 @@
-import type { Clock, Timer } from '../../env/time/clock.js'
+import type { Clock, Timer } from '../../env/time/clock.ts'
 
 /** Runs a coordinator's periodic tasks. */
 export class PeriodicTasks {
   readonly #timers = new Set<Timer>()
+  private readonly clock: Clock
 
   /** @param clock the logical clock */
-  constructor(private readonly clock: Clock) {}
+  constructor(clock: Clock) {
+    this.clock = clock
+  }
 
   /**
    * Runs a task at an interval. A run is skipped if the previous one is still in progress.

@@ -4,8 +4,8 @@ import {
   DecodeError,
   Reader,
   Writer,
-} from '../../protocol/codec/index.js'
-import type { CoordinatorRecordType } from '../../protocol/record-types.js'
+} from '../../protocol/codec/index.ts'
+import type { CoordinatorRecordType } from '../../protocol/record-types.ts'
 
 /**
  * A record in a coordinator's log. The serialized key starts with the two-byte record type, and the

@@ -1,6 +1,6 @@
-import type { Clock } from '../../env/time/clock.js'
-import type { KafkaError } from '../../protocol/errors.js'
-import type { CoordinatorRecord } from './record.js'
+import type { Clock } from '../../env/time/clock.ts'
+import type { KafkaError } from '../../protocol/errors.ts'
+import type { CoordinatorRecord } from './record.ts'
 
 /** The result of an operation (Kafka's `CoordinatorResult`). */
 export interface Outcome<Response> {

@@ -1,11 +1,11 @@
-import type { Clock, Timer } from '../../env/time/clock.js'
+import type { Clock, Timer } from '../../env/time/clock.ts'
 import {
   type CoordinatorTimers,
   EMPTY_OUTCOME,
   type Operation,
   type TimerId,
   type TimerProgress,
-} from './state-machine.js'
+} from './state-machine.ts'
 
 /** Queues a timer's operation on its partition. */
 export type Schedule = (key: string, name: string, operation: Operation<void>) => void
@@ -39,8 +39,11 @@ function extendDeadline(entry: Entry, clock: Clock, delayMs: number): boolean {
 export class PartitionTimers implements CoordinatorTimers {
   /** Nested by key and member, to avoid building and hashing a combined key per heartbeat. */
   readonly #entries = new Map<string, Map<string | undefined, Entry[]>>()
+  private readonly schedule: Schedule
 
-  constructor(private readonly schedule: Schedule) {}
+  constructor(schedule: Schedule) {
+    this.schedule = schedule
+  }
 
   get isEmpty(): boolean {
     return this.#entries.size === 0

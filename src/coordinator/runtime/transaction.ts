@@ -1,5 +1,5 @@
-import { buildEndTxnMarker, ControlRecordType } from '../../protocol/records/index.js'
-import type { VerificationGuard } from '../../storage/producer/transaction-verification.js'
+import { buildEndTxnMarker, ControlRecordType } from '../../protocol/records/index.ts'
+import type { VerificationGuard } from '../../storage/producer/transaction-verification.ts'
 
 /**
  * The transaction features that a client supports, by request version (Kafka's

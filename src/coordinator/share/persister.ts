@@ -1,4 +1,4 @@
-import type { ErrorCode } from '../../protocol/errors.js'
+import type { ErrorCode } from '../../protocol/errors.ts'
 
 /** An unknown `stateEpoch` or `leaderEpoch`. It is neither compared nor stored. */
 export const NO_EPOCH = -1

@@ -1,4 +1,4 @@
-import type { BrokerConfig } from '../../metadata/config/broker-config.js'
+import type { BrokerConfig } from '../../metadata/config/broker-config.ts'
 
 /** The internal topic that stores share partition state. */
 export const SHARE_STATE_TOPIC = '__share_group_state'

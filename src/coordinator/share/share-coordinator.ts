@@ -1,42 +1,42 @@
-import type { Logger } from '../../env/logger.js'
-import type { Clocks } from '../../env/time/clock.js'
-import { asKafkaError } from '../../network/unexpected-error.js'
-import type { Input } from '../../protocol/codec/index.js'
-import { ErrorCode, errorName, errorText, type KafkaError } from '../../protocol/errors.js'
-import { bucketsOfGrownMap, inHashOrder } from '../../protocol/java/hash.js'
-import { uuidHashCode } from '../../protocol/java/uuid.js'
-import { shareStateRecords } from '../../protocol/record-types.js'
-import type { CompressionType } from '../../protocol/records/index.js'
+import type { Logger } from '../../env/logger.ts'
+import type { Clocks } from '../../env/time/clock.ts'
+import { asKafkaError } from '../../network/unexpected-error.ts'
+import type { Input } from '../../protocol/codec/index.ts'
+import { ErrorCode, errorName, errorText, type KafkaError } from '../../protocol/errors.ts'
+import { bucketsOfGrownMap, inHashOrder } from '../../protocol/java/hash.ts'
+import { uuidHashCode } from '../../protocol/java/uuid.ts'
+import { shareStateRecords } from '../../protocol/record-types.ts'
+import type { CompressionType } from '../../protocol/records/index.ts'
 import type {
   DeleteShareGroupStateRequest,
   DeleteShareGroupStateResponse,
-} from '../../protocol/schema/delete-share-group-state.js'
+} from '../../protocol/schema/delete-share-group-state.ts'
 import type {
   InitializeShareGroupStateRequest,
   InitializeShareGroupStateResponse,
-} from '../../protocol/schema/initialize-share-group-state.js'
+} from '../../protocol/schema/initialize-share-group-state.ts'
 import type {
   ReadShareGroupStateRequest,
   ReadShareGroupStateResponse,
-} from '../../protocol/schema/read-share-group-state.js'
+} from '../../protocol/schema/read-share-group-state.ts'
 import type {
   ReadShareGroupStateSummaryRequest,
   ReadShareGroupStateSummaryResponse,
-} from '../../protocol/schema/read-share-group-state-summary.js'
+} from '../../protocol/schema/read-share-group-state-summary.ts'
 import type {
   WriteShareGroupStateRequest,
   WriteShareGroupStateResponse,
-} from '../../protocol/schema/write-share-group-state.js'
-import { partitionForKey } from '../partition-for-key.js'
-import { asResponseError } from '../response-error.js'
-import type { CoordinatorLog } from '../runtime/coordinator-log.js'
-import { CoordinatorRuntime } from '../runtime/coordinator-runtime.js'
-import type { Outcome } from '../runtime/state-machine.js'
-import type { ShareCoordinatorConfig } from './share-coordinator-config.js'
-import { ShareMaintenance } from './share-maintenance.js'
-import { coordinatorKey, type SharePartitionKey } from './share-partition-key.js'
-import type { ShareState } from './share-state.js'
-import { type Rejection, ShareStateMachine } from './share-state-machine.js'
+} from '../../protocol/schema/write-share-group-state.ts'
+import { partitionForKey } from '../partition-for-key.ts'
+import { asResponseError } from '../response-error.ts'
+import type { CoordinatorLog } from '../runtime/coordinator-log.ts'
+import { CoordinatorRuntime } from '../runtime/coordinator-runtime.ts'
+import type { Outcome } from '../runtime/state-machine.ts'
+import type { ShareCoordinatorConfig } from './share-coordinator-config.ts'
+import { ShareMaintenance } from './share-maintenance.ts'
+import { coordinatorKey, type SharePartitionKey } from './share-partition-key.ts'
+import type { ShareState } from './share-state.ts'
+import { type Rejection, ShareStateMachine } from './share-state-machine.ts'
 
 export interface ShareCoordinatorOptions {
   readonly clocks: Clocks

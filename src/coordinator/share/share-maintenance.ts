@@ -1,13 +1,13 @@
-import type { Logger } from '../../env/logger.js'
-import type { Clock } from '../../env/time/clock.js'
-import { failureFields } from '../../network/failure-fields.js'
-import { isLeadershipLoss } from '../response-error.js'
-import type { CoordinatorRuntime } from '../runtime/coordinator-runtime.js'
-import { PeriodicTasks } from '../runtime/periodic-tasks.js'
-import type { Outcome } from '../runtime/state-machine.js'
-import type { ShareCoordinatorConfig } from './share-coordinator-config.js'
-import type { SharePartitionKey } from './share-partition-key.js'
-import type { ShareStateMachine } from './share-state-machine.js'
+import type { Logger } from '../../env/logger.ts'
+import type { Clock } from '../../env/time/clock.ts'
+import { failureFields } from '../../network/failure-fields.ts'
+import { isLeadershipLoss } from '../response-error.ts'
+import type { CoordinatorRuntime } from '../runtime/coordinator-runtime.ts'
+import { PeriodicTasks } from '../runtime/periodic-tasks.ts'
+import type { Outcome } from '../runtime/state-machine.ts'
+import type { ShareCoordinatorConfig } from './share-coordinator-config.ts'
+import type { SharePartitionKey } from './share-partition-key.ts'
+import type { ShareStateMachine } from './share-state-machine.ts'
 
 /** Maximum number of share partitions written concurrently. */
 const MAX_CONCURRENT = 1000
@@ -27,8 +27,10 @@ export class ShareMaintenance {
   readonly #tasks: PeriodicTasks
   /** By partition, the offset before which the last run has deleted records. */
   readonly #prunedTo = new Map<number, number>()
+  private readonly options: ShareMaintenanceOptions
 
-  constructor(private readonly options: ShareMaintenanceOptions) {
+  constructor(options: ShareMaintenanceOptions) {
+    this.options = options
     const { stateTopicPruneIntervalMs, coldPartitionSnapshotIntervalMs } = options.config
     const active = () => (options.isEnabled() ? [...options.runtime.active()] : [])
     this.#tasks = new PeriodicTasks(options.clock)

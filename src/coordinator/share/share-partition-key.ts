@@ -1,6 +1,6 @@
-import { parseUuid } from '../../protocol/codec/uuid.js'
-import { ErrorCode, KafkaError } from '../../protocol/errors.js'
-import type { SharePartitionId } from './persister.js'
+import { parseUuid } from '../../protocol/codec/uuid.ts'
+import { ErrorCode, KafkaError } from '../../protocol/errors.ts'
+import type { SharePartitionId } from './persister.ts'
 
 /** Identifies a share partition: a group and a topic partition. */
 export interface SharePartitionKey extends SharePartitionId {

@@ -1,19 +1,19 @@
-import type { Clock } from '../../env/time/clock.js'
-import { ErrorCode, errorText } from '../../protocol/errors.js'
+import type { Clock } from '../../env/time/clock.ts'
+import { ErrorCode, errorText } from '../../protocol/errors.ts'
 import {
   ShareSnapshotKey,
   type ShareSnapshotValue,
   ShareUpdateKey,
   type ShareUpdateValue,
-} from '../../protocol/schema/share-state-records.js'
-import { invariant } from '../../util/invariant.js'
-import type { CoordinatorRecord } from '../runtime/record.js'
+} from '../../protocol/schema/share-state-records.ts'
+import { invariant } from '../../util/invariant.ts'
+import type { CoordinatorRecord } from '../runtime/record.ts'
 import {
   EMPTY_OUTCOME,
   type Outcome,
   type RecordOrigin,
   type StateMachine,
-} from '../runtime/state-machine.js'
+} from '../runtime/state-machine.ts'
 import {
   NO_DELIVERY_COUNT,
   NO_EPOCH,
@@ -21,9 +21,9 @@ import {
   type ShareStateToInitialize,
   type ShareStateToRead,
   type ShareStateToWrite,
-} from './persister.js'
-import type { ShareCoordinatorConfig } from './share-coordinator-config.js'
-import type { SharePartitionKey } from './share-partition-key.js'
+} from './persister.ts'
+import type { ShareCoordinatorConfig } from './share-coordinator-config.ts'
+import type { SharePartitionKey } from './share-partition-key.ts'
 import {
   initialState,
   type ShareState,
@@ -34,8 +34,8 @@ import {
   tombstoneRecord,
   updatedState,
   updateRecord,
-} from './share-state.js'
-import { combineBatches } from './state-batches.js'
+} from './share-state.ts'
+import { combineBatches } from './state-batches.ts'
 
 /** The error of a rejected operation. */
 export interface Rejection {
@@ -61,8 +61,11 @@ const DONE = undefined
  */
 export class ShareStateMachine implements StateMachine {
   readonly store = new ShareStore()
+  private readonly options: ShareStateMachineOptions
 
-  constructor(private readonly options: ShareStateMachineOptions) {}
+  constructor(options: ShareStateMachineOptions) {
+    this.options = options
+  }
 
   replay(record: CoordinatorRecord, { offset }: RecordOrigin): void {
     const key = record.key as SharePartitionKey

@@ -3,11 +3,11 @@ import {
   type ShareSnapshotValue,
   ShareUpdateKey,
   type ShareUpdateValue,
-} from '../../protocol/schema/share-state-records.js'
-import type { CoordinatorRecord } from '../runtime/record.js'
-import { NO_EPOCH, NO_START_OFFSET } from './persister.js'
-import { coordinatorKey, type SharePartitionKey } from './share-partition-key.js'
-import { combineBatches } from './state-batches.js'
+} from '../../protocol/schema/share-state-records.ts'
+import type { CoordinatorRecord } from '../runtime/record.ts'
+import { NO_EPOCH, NO_START_OFFSET } from './persister.ts'
+import { coordinatorKey, type SharePartitionKey } from './share-partition-key.ts'
+import { combineBatches } from './state-batches.ts'
 
 /** The state of a share partition, as stored in a snapshot record. */
 export type ShareState = ShareSnapshotValue

@@ -1,4 +1,4 @@
-import type { ShareStateBatch } from './persister.js'
+import type { ShareStateBatch } from './persister.ts'
 
 /**
  * Merges offset ranges into a sorted, non-overlapping list (Kafka's `PersisterStateBatchCombiner`).

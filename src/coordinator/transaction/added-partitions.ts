@@ -1,10 +1,10 @@
-import type { Input } from '../../protocol/codec/index.js'
-import { ErrorCode } from '../../protocol/errors.js'
+import type { Input } from '../../protocol/codec/index.ts'
+import { ErrorCode } from '../../protocol/errors.ts'
 import type {
   AddPartitionsToTxnRequest,
   AddPartitionsToTxnResponse,
-} from '../../protocol/schema/add-partitions-to-txn.js'
-import { TopicPartitions } from './topic-partitions.js'
+} from '../../protocol/schema/add-partitions-to-txn.ts'
+import { TopicPartitions } from './topic-partitions.ts'
 
 export type TransactionToAddTo = AddPartitionsToTxnRequest['transactions'][number]
 export type AddedToTransaction = NonNullable<

@@ -1,5 +1,5 @@
-import { ErrorCode, KafkaError } from '../../protocol/errors.js'
-import type { TopicPartitions } from './topic-partitions.js'
+import { ErrorCode, KafkaError } from '../../protocol/errors.ts'
+import type { TopicPartitions } from './topic-partitions.ts'
 import {
   FIRST_EPOCH,
   isEpochExhausted,
@@ -8,8 +8,8 @@ import {
   NO_PRODUCER_ID,
   type Transaction,
   TV_0,
-} from './transaction.js'
-import { isPrepared, TransactionState } from './transaction-state.js'
+} from './transaction.ts'
+import { isPrepared, TransactionState } from './transaction-state.ts'
 import {
   bumpsEpochs,
   completed,
@@ -17,7 +17,7 @@ import {
   nextProducer,
   prepared,
   withPartitions,
-} from './transitions.js'
+} from './transitions.ts'
 
 /** The producer id and epoch in a request. */
 export interface Producer {

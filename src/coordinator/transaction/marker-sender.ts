@@ -1,15 +1,15 @@
-import { ErrorCode, errorName, type KafkaError } from '../../protocol/errors.js'
-import { invariant } from '../../util/invariant.js'
-import { EMPTY_OUTCOME, type Outcome } from '../runtime/state-machine.js'
-import { TopicPartitions } from './topic-partitions.js'
-import { type Transaction, transactionRecord } from './transaction.js'
+import { ErrorCode, errorName, type KafkaError } from '../../protocol/errors.ts'
+import { invariant } from '../../util/invariant.ts'
+import { EMPTY_OUTCOME, type Outcome } from '../runtime/state-machine.ts'
+import { TopicPartitions } from './topic-partitions.ts'
+import { type Transaction, transactionRecord } from './transaction.ts'
 import type {
   TransactionMarker,
   TransactionServices,
   WrittenMarker,
-} from './transaction-services.js'
-import { isPrepared, TransactionState } from './transaction-state.js'
-import { completed } from './transitions.js'
+} from './transaction-services.ts'
+import { isPrepared, TransactionState } from './transaction-state.ts'
+import { completed } from './transitions.ts'
 
 const FIRST_BACKOFF_MS = 20
 const MAX_BACKOFF_MS = 1000
@@ -42,8 +42,11 @@ const NO_OP = (): void => {}
  */
 export class MarkerSender {
   readonly #completions = new Map<string, PendingCompletion>()
+  private readonly services: TransactionServices
 
-  constructor(private readonly services: TransactionServices) {}
+  constructor(services: TransactionServices) {
+    this.services = services
+  }
 
   /** Starts completing a transaction whose prepare record is committed. */
   start(transaction: Transaction): void {

@@ -1,4 +1,4 @@
-import { bucketsOfGrownMap, inHashOrder, topicPartitionHashCode } from '../../protocol/java/hash.js'
+import { bucketsOfGrownMap, inHashOrder, topicPartitionHashCode } from '../../protocol/java/hash.ts'
 
 /** A set of topic partitions, in insertion order. */
 export class TopicPartitions {

@@ -1,13 +1,13 @@
-import type { Logger } from '../../env/logger.js'
-import type { Clock } from '../../env/time/clock.js'
-import { failureFields } from '../../network/failure-fields.js'
-import { isLeadershipLoss } from '../response-error.js'
-import type { CoordinatorRuntime } from '../runtime/coordinator-runtime.js'
-import { PeriodicTasks } from '../runtime/periodic-tasks.js'
-import type { ProducerIds } from './decisions.js'
-import { withProducerId } from './decisions.js'
-import type { TransactionCoordinatorConfig } from './transaction-config.js'
-import type { TransactionStateMachine } from './transaction-state-machine.js'
+import type { Logger } from '../../env/logger.ts'
+import type { Clock } from '../../env/time/clock.ts'
+import { failureFields } from '../../network/failure-fields.ts'
+import { isLeadershipLoss } from '../response-error.ts'
+import type { CoordinatorRuntime } from '../runtime/coordinator-runtime.ts'
+import { PeriodicTasks } from '../runtime/periodic-tasks.ts'
+import type { ProducerIds } from './decisions.ts'
+import { withProducerId } from './decisions.ts'
+import type { TransactionCoordinatorConfig } from './transaction-config.ts'
+import type { TransactionStateMachine } from './transaction-state-machine.ts'
 
 /** Maximum number of transactional ids cleaned up concurrently. */
 const MAX_CONCURRENT = 1000
@@ -24,8 +24,10 @@ export interface TransactionCleanupsOptions {
 /** Periodically aborts timed-out transactions and removes expired transactional ids. */
 export class TransactionCleanups {
   readonly #tasks: PeriodicTasks
+  private readonly options: TransactionCleanupsOptions
 
-  constructor(private readonly options: TransactionCleanupsOptions) {
+  constructor(options: TransactionCleanupsOptions) {
+    this.options = options
     const { abortTimedOutIntervalMs, removeExpiredIntervalMs } = options.config
     const findsNone = (idsOf: (machine: TransactionStateMachine) => readonly string[]) => () =>
       [...options.runtime.active()].every(({ machine }) => idsOf(machine).length === 0)

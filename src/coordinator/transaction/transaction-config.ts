@@ -1,7 +1,7 @@
-import type { BrokerConfig } from '../../metadata/config/broker-config.js'
-import { ErrorCode, KafkaError } from '../../protocol/errors.js'
-import type { InitProducerIdRequest } from '../../protocol/schema/init-producer-id.js'
-import { NO_TIMEOUT_MS } from './transaction.js'
+import type { BrokerConfig } from '../../metadata/config/broker-config.ts'
+import { ErrorCode, KafkaError } from '../../protocol/errors.ts'
+import type { InitProducerIdRequest } from '../../protocol/schema/init-producer-id.ts'
+import { NO_TIMEOUT_MS } from './transaction.ts'
 
 /** The internal topic that stores transaction state. */
 export const TRANSACTION_STATE_TOPIC = '__transaction_state'

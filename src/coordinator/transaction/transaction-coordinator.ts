@@ -1,32 +1,32 @@
-import type { Logger } from '../../env/logger.js'
-import type { Clocks } from '../../env/time/clock.js'
-import { asKafkaError } from '../../network/unexpected-error.js'
-import type { Input } from '../../protocol/codec/index.js'
-import { ErrorCode, KafkaError } from '../../protocol/errors.js'
-import { transactionRecords } from '../../protocol/record-types.js'
-import { CompressionType, NO_SEQUENCE } from '../../protocol/records/index.js'
+import type { Logger } from '../../env/logger.ts'
+import type { Clocks } from '../../env/time/clock.ts'
+import { asKafkaError } from '../../network/unexpected-error.ts'
+import type { Input } from '../../protocol/codec/index.ts'
+import { ErrorCode, KafkaError } from '../../protocol/errors.ts'
+import { transactionRecords } from '../../protocol/record-types.ts'
+import { CompressionType, NO_SEQUENCE } from '../../protocol/records/index.ts'
 import type {
   AddOffsetsToTxnRequest,
   AddOffsetsToTxnResponse,
-} from '../../protocol/schema/add-offsets-to-txn.js'
+} from '../../protocol/schema/add-offsets-to-txn.ts'
 import type {
   AddPartitionsToTxnRequest,
   AddPartitionsToTxnResponse,
-} from '../../protocol/schema/add-partitions-to-txn.js'
-import type { EndTxnRequest, EndTxnResponse } from '../../protocol/schema/end-txn.js'
+} from '../../protocol/schema/add-partitions-to-txn.ts'
+import type { EndTxnRequest, EndTxnResponse } from '../../protocol/schema/end-txn.ts'
 import type {
   InitProducerIdRequest,
   InitProducerIdResponse,
-} from '../../protocol/schema/init-producer-id.js'
+} from '../../protocol/schema/init-producer-id.ts'
 import type {
   ListTransactionsRequest,
   ListTransactionsResponse,
-} from '../../protocol/schema/list-transactions.js'
-import { partitionForKey } from '../partition-for-key.js'
-import { asResponseError } from '../response-error.js'
-import type { CoordinatorLog } from '../runtime/coordinator-log.js'
-import { CoordinatorRuntime } from '../runtime/coordinator-runtime.js'
-import type { Outcome } from '../runtime/state-machine.js'
+} from '../../protocol/schema/list-transactions.ts'
+import { partitionForKey } from '../partition-for-key.ts'
+import { asResponseError } from '../response-error.ts'
+import type { CoordinatorLog } from '../runtime/coordinator-log.ts'
+import { CoordinatorRuntime } from '../runtime/coordinator-runtime.ts'
+import type { Outcome } from '../runtime/state-machine.ts'
 import {
   type AddedToTransaction,
   addPartitionsResponse,
@@ -36,21 +36,21 @@ import {
   transactionsToAddTo,
   uniformResult,
   VERSION_WITH_BATCHES,
-} from './added-partitions.js'
-import { FENCE, type Producer, type ProducerIds, withProducerId } from './decisions.js'
-import type { TopicPartitions } from './topic-partitions.js'
-import { FIRST_EPOCH, NO_PRODUCER_EPOCH, NO_PRODUCER_ID, TV_0, TV_2 } from './transaction.js'
-import { TransactionCleanups } from './transaction-cleanups.js'
-import { type TransactionCoordinatorConfig, transactionTimeoutMs } from './transaction-config.js'
+} from './added-partitions.ts'
+import { FENCE, type Producer, type ProducerIds, withProducerId } from './decisions.ts'
+import type { TopicPartitions } from './topic-partitions.ts'
+import { FIRST_EPOCH, NO_PRODUCER_EPOCH, NO_PRODUCER_ID, TV_0, TV_2 } from './transaction.ts'
+import { TransactionCleanups } from './transaction-cleanups.ts'
+import { type TransactionCoordinatorConfig, transactionTimeoutMs } from './transaction-config.ts'
 import {
   type DescribedTransaction,
   describeTransactionError,
   type TransactionQueries,
   transactionFilter,
-} from './transaction-queries.js'
-import type { TransactionMarkerChannel } from './transaction-services.js'
-import { TransactionStore } from './transaction-services.js'
-import { type MaybeNeedsProducerId, TransactionStateMachine } from './transaction-state-machine.js'
+} from './transaction-queries.ts'
+import type { TransactionMarkerChannel } from './transaction-services.ts'
+import { TransactionStore } from './transaction-services.ts'
+import { type MaybeNeedsProducerId, TransactionStateMachine } from './transaction-state-machine.ts'
 
 /** Request attributes that are not in the request body. */
 export interface TransactionRequestContext {

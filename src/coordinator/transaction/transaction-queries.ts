@@ -1,18 +1,18 @@
 import type { RE2JS } from 're2js'
-import type { Clock } from '../../env/time/clock.js'
-import type { Input } from '../../protocol/codec/index.js'
-import { ErrorCode, KafkaError } from '../../protocol/errors.js'
-import { compileRe2 } from '../../protocol/java/re2.js'
-import type { DescribeTransactionsResponse } from '../../protocol/schema/describe-transactions.js'
+import type { Clock } from '../../env/time/clock.ts'
+import type { Input } from '../../protocol/codec/index.ts'
+import { ErrorCode, KafkaError } from '../../protocol/errors.ts'
+import { compileRe2 } from '../../protocol/java/re2.ts'
+import type { DescribeTransactionsResponse } from '../../protocol/schema/describe-transactions.ts'
 import type {
   ListTransactionsRequest,
   ListTransactionsResponse,
-} from '../../protocol/schema/list-transactions.js'
-import { type Producer, requireWritable } from './decisions.js'
-import type { MarkerSender } from './marker-sender.js'
-import type { TopicPartitions } from './topic-partitions.js'
-import type { Transaction } from './transaction.js'
-import { transactionStateName, transactionStateOf } from './transaction-state.js'
+} from '../../protocol/schema/list-transactions.ts'
+import { type Producer, requireWritable } from './decisions.ts'
+import type { MarkerSender } from './marker-sender.ts'
+import type { TopicPartitions } from './topic-partitions.ts'
+import type { Transaction } from './transaction.ts'
+import { transactionStateName, transactionStateOf } from './transaction-state.ts'
 
 export type DescribedTransaction = Input<
   typeof DescribeTransactionsResponse
@@ -59,11 +59,15 @@ function compile(pattern: string): RE2JS {
 
 /** Queries of the committed transactions of one partition. */
 export class TransactionQueries {
-  constructor(
-    private readonly transactions: ReadonlyMap<string, Transaction>,
-    private readonly markers: MarkerSender,
-    private readonly clock: Clock,
-  ) {}
+  private readonly transactions: ReadonlyMap<string, Transaction>
+  private readonly markers: MarkerSender
+  private readonly clock: Clock
+
+  constructor(transactions: ReadonlyMap<string, Transaction>, markers: MarkerSender, clock: Clock) {
+    this.transactions = transactions
+    this.markers = markers
+    this.clock = clock
+  }
 
   /**
    * Returns the partitions to which the producer may write. As in Kafka, an uncommitted end of the

@@ -1,15 +1,15 @@
-import type { Logger } from '../../env/logger.js'
-import type { Clock, Clocks } from '../../env/time/clock.js'
-import type { Input } from '../../protocol/codec/index.js'
-import { ErrorCode, KafkaError } from '../../protocol/errors.js'
+import type { Logger } from '../../env/logger.ts'
+import type { Clock, Clocks } from '../../env/time/clock.ts'
+import type { Input } from '../../protocol/codec/index.ts'
+import { ErrorCode, KafkaError } from '../../protocol/errors.ts'
 import type {
   WriteTxnMarkersRequest,
   WriteTxnMarkersResponse,
-} from '../../protocol/schema/write-txn-markers.js'
-import type { StateMachineContext } from '../runtime/state-machine.js'
-import { NO_TIMEOUT_MS, type Transaction } from './transaction.js'
-import type { TransactionCoordinatorConfig } from './transaction-config.js'
-import { TransactionState } from './transaction-state.js'
+} from '../../protocol/schema/write-txn-markers.ts'
+import type { StateMachineContext } from '../runtime/state-machine.ts'
+import { NO_TIMEOUT_MS, type Transaction } from './transaction.ts'
+import type { TransactionCoordinatorConfig } from './transaction-config.ts'
+import { TransactionState } from './transaction-state.ts'
 
 /** The dependencies of the operations on one partition's transactions. */
 export interface TransactionServices {
@@ -48,8 +48,11 @@ export class TransactionStore {
   readonly #transactions = new Map<string, Transaction>()
   /** The monotonic start times of the ongoing transactions, usually a small subset. */
   readonly #ongoing = new Map<string, number>()
+  private readonly clock: Clock
 
-  constructor(private readonly clock: Clock) {}
+  constructor(clock: Clock) {
+    this.clock = clock
+  }
 
   get(transactionalId: string): Transaction | undefined {
     return this.#transactions.get(transactionalId)

@@ -1,7 +1,7 @@
-import { ErrorCode, KafkaError } from '../../protocol/errors.js'
-import type { TransactionLogKey } from '../../protocol/schema/transaction-records.js'
-import type { CoordinatorRecord } from '../runtime/record.js'
-import { EMPTY_OUTCOME, type Outcome, type StateMachine } from '../runtime/state-machine.js'
+import { ErrorCode, KafkaError } from '../../protocol/errors.ts'
+import type { TransactionLogKey } from '../../protocol/schema/transaction-records.ts'
+import type { CoordinatorRecord } from '../runtime/record.ts'
+import { EMPTY_OUTCOME, type Outcome, type StateMachine } from '../runtime/state-machine.ts'
 import {
   type DecisionInputs,
   decideAddPartitions,
@@ -13,20 +13,20 @@ import {
   type Producer,
   producerAfter,
   successorOf,
-} from './decisions.js'
-import { MarkerSender } from './marker-sender.js'
-import type { TopicPartitions } from './topic-partitions.js'
+} from './decisions.ts'
+import { MarkerSender } from './marker-sender.ts'
+import type { TopicPartitions } from './topic-partitions.ts'
 import {
   newTransaction,
   type Transaction,
   transactionOf,
   transactionRecord,
   transactionTombstone,
-} from './transaction.js'
-import { TransactionQueries } from './transaction-queries.js'
-import type { TransactionServices, TransactionStore } from './transaction-services.js'
-import { isIdle, isPrepared } from './transaction-state.js'
-import { bumpsEpochs, fenced } from './transitions.js'
+} from './transaction.ts'
+import { TransactionQueries } from './transaction-queries.ts'
+import type { TransactionServices, TransactionStore } from './transaction-services.ts'
+import { isIdle, isPrepared } from './transaction-state.ts'
+import { bumpsEpochs, fenced } from './transitions.ts'
 
 /** The outcome of an operation that may need a new producer id. */
 export type MaybeNeedsProducerId<R> = Outcome<R | typeof NEEDS_PRODUCER_ID>
@@ -48,8 +48,10 @@ export class TransactionStateMachine implements StateMachine {
   readonly #committed = new Map<string, Transaction>()
   /** Soft state. */
   readonly #markers: MarkerSender
+  private readonly services: TransactionServices
 
-  constructor(private readonly services: TransactionServices) {
+  constructor(services: TransactionServices) {
+    this.services = services
     this.#transactions = services.transactions
     this.#markers = new MarkerSender(services)
     this.queries = new TransactionQueries(this.#committed, this.#markers, services.clocks.logical)

@@ -1,11 +1,11 @@
-import { ErrorCode, KafkaError } from '../../protocol/errors.js'
+import { ErrorCode, KafkaError } from '../../protocol/errors.ts'
 import {
   TransactionLogKey,
   type TransactionLogValue,
-} from '../../protocol/schema/transaction-records.js'
-import type { CoordinatorRecord } from '../runtime/record.js'
-import { TopicPartitions } from './topic-partitions.js'
-import { requireTransactionState, TransactionState } from './transaction-state.js'
+} from '../../protocol/schema/transaction-records.ts'
+import type { CoordinatorRecord } from '../runtime/record.ts'
+import { TopicPartitions } from './topic-partitions.ts'
+import { requireTransactionState, TransactionState } from './transaction-state.ts'
 
 export const NO_PRODUCER_ID = -1
 export const NO_PRODUCER_EPOCH = -1

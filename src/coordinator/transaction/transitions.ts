@@ -1,6 +1,6 @@
-import { ErrorCode, KafkaError } from '../../protocol/errors.js'
-import { invariant } from '../../util/invariant.js'
-import { TopicPartitions } from './topic-partitions.js'
+import { ErrorCode, KafkaError } from '../../protocol/errors.ts'
+import { invariant } from '../../util/invariant.ts'
+import { TopicPartitions } from './topic-partitions.ts'
 import {
   FIRST_EPOCH,
   isEpochExhausted,
@@ -11,13 +11,13 @@ import {
   type Transaction,
   TV_0,
   TV_2,
-} from './transaction.js'
+} from './transaction.ts'
 import {
   isIdle,
   isValidTransition,
   TransactionState,
   transactionStateName,
-} from './transaction-state.js'
+} from './transaction-state.ts'
 
 /** Checks whether ending a transaction bumps the producer epoch (KIP-890). */
 export function bumpsEpochs(transactionVersion: number): boolean {

@@ -3,8 +3,8 @@ import { md5, sha1 } from '@noble/hashes/legacy.js'
 import { pbkdf2 as derive } from '@noble/hashes/pbkdf2.js'
 import { sha256, sha512 } from '@noble/hashes/sha2.js'
 import type { CHash } from '@noble/hashes/utils.js'
-import type * as Node from '../crypto.js'
-import { unavailable } from './unavailable.js'
+import type * as Node from '../crypto.ts'
+import { unavailable } from './unavailable.ts'
 
 const ALGORITHMS: Readonly<Record<string, CHash>> = { md5, sha1, sha256, sha512 }
 /** The limit of one `getRandomValues` call. */
@@ -14,9 +14,11 @@ const algorithm = (name: string): CHash => ALGORITHMS[name] ?? unavailable(`The 
 const bytesOf = (data: string | Uint8Array) => (typeof data === 'string' ? Buffer.from(data) : data)
 
 class Hash implements Node.Hash {
-  constructor(
-    private readonly state: { update(data: Uint8Array): unknown; digest(): Uint8Array },
-  ) {}
+  private readonly state: { update(data: Uint8Array): unknown; digest(): Uint8Array }
+
+  constructor(state: { update(data: Uint8Array): unknown; digest(): Uint8Array }) {
+    this.state = state
+  }
 
   update(data: string | Uint8Array): this {
     this.state.update(bytesOf(data))

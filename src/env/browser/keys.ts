@@ -1,5 +1,5 @@
-import type * as Node from '../keys.js'
-import { unavailable } from './unavailable.js'
+import type * as Node from '../keys.ts'
+import { unavailable } from './unavailable.ts'
 
 const missing = unavailable('TLS')
 

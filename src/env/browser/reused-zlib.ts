@@ -1,3 +1,3 @@
-import type * as Node from '../reused-zlib.js'
+import type * as Node from '../reused-zlib.ts'
 
 export const gunzipInto: typeof Node.gunzipInto = () => undefined

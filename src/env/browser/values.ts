@@ -1,5 +1,5 @@
 import { dequal } from 'dequal'
-import type * as Node from '../values.js'
+import type * as Node from '../values.ts'
 
 const strictDecoder = new TextDecoder('utf-8', { fatal: true })
 

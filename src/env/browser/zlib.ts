@@ -1,6 +1,6 @@
 import { Gunzip, type GzipOptions, gzipSync as gzip, Inflate } from 'fflate'
-import type * as Node from '../zlib.js'
-import { unavailable } from './unavailable.js'
+import type * as Node from '../zlib.ts'
+import { unavailable } from './unavailable.ts'
 
 const DEFAULT_LEVEL = 6
 /** The output limit is checked after each piece of input, which expands to at most 4 MiB. */

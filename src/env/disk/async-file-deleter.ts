@@ -1,7 +1,7 @@
 import fs from 'node:fs'
-import { Queue } from '../../util/queue.js'
-import type { DiskCallback } from './disk.js'
-import type { OpenFiles } from './open-files.js'
+import { Queue } from '../../util/queue.ts'
+import type { DiskCallback } from './disk.ts'
+import type { OpenFiles } from './open-files.ts'
 
 /** Leaves two of the four threads in Node's pool free for reads and writes. */
 export const MAX_DELETIONS_IN_FLIGHT = 2
@@ -18,8 +18,11 @@ const ignore = (): void => {}
 export class AsyncFileDeleter {
   readonly #waiting = new Queue<{ readonly path: string; readonly done: DiskCallback }>()
   #inFlight = 0
+  private readonly openFiles: OpenFiles
 
-  constructor(private readonly openFiles: OpenFiles) {}
+  constructor(openFiles: OpenFiles) {
+    this.openFiles = openFiles
+  }
 
   /** See `Disk.discard`. */
   add(path: string, done: DiskCallback): void {

@@ -1,7 +1,7 @@
 import fs from 'node:fs'
-import { clearInterval, setInterval } from '../time/machine-time.js'
-import { DIRECTORY_REMOVED, DiskError, diskError } from './disk.js'
-import { retryWhileInUse } from './sharing-retry.js'
+import { clearInterval, setInterval } from '../time/machine-time.ts'
+import { DIRECTORY_REMOVED, DiskError, diskError } from './disk.ts'
+import { retryWhileInUse } from './sharing-retry.ts'
 
 const CHECK_INTERVAL_MS = 1000
 
@@ -18,12 +18,14 @@ class DirectoryGuard {
   #subdirectory: { readonly path: string; readonly identity: string | undefined } | undefined
   #wasRewritten = false
   #failure: DiskError | undefined
+  readonly directory: string
+  private readonly fileName: string
+  private readonly hasReplacedFile: () => boolean
 
-  constructor(
-    readonly directory: string,
-    private readonly fileName: string,
-    private readonly hasReplacedFile: () => boolean,
-  ) {
+  constructor(directory: string, fileName: string, hasReplacedFile: () => boolean) {
+    this.directory = directory
+    this.fileName = fileName
+    this.hasReplacedFile = hasReplacedFile
     this.#path = `${directory}/${fileName}`
     this.#original = fs.statSync(this.#path, { bigint: true })
     this.#content = fs.readFileSync(this.#path)
@@ -116,9 +118,12 @@ function identityOf(path: string): string | undefined {
 /** Prevents changes to directories whose path may now belong to another process. See `DiskLock.guard`. */
 export class DirectoryGuards {
   readonly #guards = new Set<DirectoryGuard>()
+  private readonly hasReplacedFile: (directory: string) => boolean
 
   /** @param hasReplacedFile returns whether another process has replaced an open file under a directory */
-  constructor(private readonly hasReplacedFile: (directory: string) => boolean) {}
+  constructor(hasReplacedFile: (directory: string) => boolean) {
+    this.hasReplacedFile = hasReplacedFile
+  }
 
   /** @returns a function that removes the guard */
   add(directory: string, fileName: string, onLost: (error: DiskError) => void): () => void {

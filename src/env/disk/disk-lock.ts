@@ -1,7 +1,7 @@
 import fs from 'node:fs'
 import net from 'node:net'
 import { join } from 'node:path'
-import { attempt, DiskError, type DiskLock } from './disk.js'
+import { attempt, DiskError, type DiskLock } from './disk.ts'
 
 /** The file that Apache Kafka locks (java.nio `FileChannel.lock`). */
 const KAFKA_LOCK_FILE = '.lock'

@@ -6,16 +6,15 @@ export type DiskReadCallback = (error: DiskError | null, bytesRead: number) => v
 
 /** A failed disk operation. */
 export class DiskError extends Error {
+  readonly code: string
+
   /**
    * @param code a system error code such as ENOSPC or EIO, or ELOCKED if another process has locked the
    *   directory
    */
-  constructor(
-    readonly code: string,
-    message: string,
-    options?: ErrorOptions,
-  ) {
+  constructor(code: string, message: string, options?: ErrorOptions) {
     super(message, options)
+    this.code = code
     this.name = 'DiskError'
   }
 }

@@ -1,10 +1,10 @@
 import fs from 'node:fs'
 import { dirname } from 'node:path'
 import { promisify } from 'node:util'
-import { wallClockMs } from '../time/machine-time.js'
-import { attempt, type DiskCallback, DiskError, diskError } from './disk.js'
-import type { OpenFiles } from './open-files.js'
-import { IS_WINDOWS, retryWhileInUseAsync } from './sharing-retry.js'
+import { wallClockMs } from '../time/machine-time.ts'
+import { attempt, type DiskCallback, DiskError, diskError } from './disk.ts'
+import type { OpenFiles } from './open-files.ts'
+import { IS_WINDOWS, retryWhileInUseAsync } from './sharing-retry.ts'
 
 /** Maximum number of changes in flight. Each holds a file descriptor. */
 const MAX_IN_FLIGHT = 16
@@ -53,8 +53,11 @@ export class DurableChanges {
   readonly #toSync = new Map<string, DiskCallback[]>()
   /** On Windows, the descriptor of each locked directory's lock file. */
   readonly #lockFiles = new Map<string, number>()
+  private readonly openFiles: OpenFiles
 
-  constructor(private readonly openFiles: OpenFiles) {}
+  constructor(openFiles: OpenFiles) {
+    this.openFiles = openFiles
+  }
 
   /** @returns a function that must be called before the descriptor is closed */
   addLockFile(directory: string, descriptor: number): () => void {

@@ -1,8 +1,8 @@
 import { randomUUID } from 'node:crypto'
 import fs from 'node:fs'
 import { dirname, join } from 'node:path'
-import { addToMessage, withAdvice } from '../../util/error-message.js'
-import { type FileWriter, isDescriptorPath, OWNER_ONLY } from './host-files.js'
+import { addToMessage, withAdvice } from '../../util/error-message.ts'
+import { type FileWriter, isDescriptorPath, OWNER_ONLY } from './host-files.ts'
 
 const UNWRITABLE_CODES: readonly unknown[] = ['EACCES', 'EPERM', 'EROFS']
 const COPY_BYTES = 1024 * 1024
@@ -13,13 +13,17 @@ const COPY_BYTES = 1024 * 1024
  */
 export class FileReplacement implements FileWriter {
   #isPending = true
+  private readonly target: string
+  private readonly previous: fs.Stats
+  private readonly temporary: string
+  private readonly descriptor: number
 
-  private constructor(
-    private readonly target: string,
-    private readonly previous: fs.Stats,
-    private readonly temporary: string,
-    private readonly descriptor: number,
-  ) {}
+  private constructor(target: string, previous: fs.Stats, temporary: string, descriptor: number) {
+    this.target = target
+    this.previous = previous
+    this.temporary = temporary
+    this.descriptor = descriptor
+  }
 
   /**
    * @returns undefined if the path has no content to protect, or if its directory is not writable

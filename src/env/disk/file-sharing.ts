@@ -1,6 +1,6 @@
-import { DiskError, type RenameOptions } from './disk.js'
-import type { OpenFiles } from './open-files.js'
-import { isSharingViolation, type RetryHost, retryWhileInUse } from './sharing-retry.js'
+import { DiskError, type RenameOptions } from './disk.ts'
+import type { OpenFiles } from './open-files.ts'
+import { isSharingViolation, type RetryHost, retryWhileInUse } from './sharing-retry.ts'
 
 /** The file system operations that {@link FileSharing} builds on. */
 export interface SharingHost extends RetryHost {
@@ -17,11 +17,13 @@ export interface SharingHost extends RetryHost {
  */
 export class FileSharing {
   #lastSuffix = 0
+  private readonly openFiles: OpenFiles
+  private readonly host: SharingHost
 
-  constructor(
-    private readonly openFiles: OpenFiles,
-    private readonly host: SharingHost,
-  ) {}
+  constructor(openFiles: OpenFiles, host: SharingHost) {
+    this.openFiles = openFiles
+    this.host = host
+  }
 
   /** See `Disk.rename`. */
   rename(from: string, to: string, { failIfInUse = false }: RenameOptions = {}): void {

@@ -1,6 +1,6 @@
 import fs from 'node:fs'
 import { dirname, resolve } from 'node:path'
-import { retryWhileInUse } from './sharing-retry.js'
+import { retryWhileInUse } from './sharing-retry.ts'
 
 /**
  * Reads a file that a setting refers to. It is on the real file system even if the node stores its data in

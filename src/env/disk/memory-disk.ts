@@ -1,4 +1,4 @@
-import { setImmediate, wallClockMs } from '../time/machine-time.js'
+import { setImmediate, wallClockMs } from '../time/machine-time.ts'
 import {
   type Disk,
   type DiskCallback,
@@ -9,7 +9,7 @@ import {
   type DiskReadCallback,
   type DiskSpace,
   type DiskStat,
-} from './disk.js'
+} from './disk.ts'
 
 const MIN_CHUNK_BYTES = 1024
 const CHUNK_BYTES = 256 * 1024
@@ -17,8 +17,11 @@ const CHUNK_BYTES = 256 * 1024
 /** Tracks the allocated bytes against the disk's capacity. */
 class Space {
   used = 0
+  readonly capacity: number
 
-  constructor(readonly capacity: number) {}
+  constructor(capacity: number) {
+    this.capacity = capacity
+  }
 
   take(bytes: number): void {
     if (this.used + bytes > this.capacity) {
@@ -33,8 +36,11 @@ class Content {
   length = 0
   modifiedMs = 0
   #chunks: Buffer[] = []
+  private readonly space: Space
 
-  constructor(private readonly space: Space) {}
+  constructor(space: Space) {
+    this.space = space
+  }
 
   write(source: Buffer, position: number): void {
     this.#reserve(position + source.length)
@@ -99,11 +105,15 @@ class Content {
 }
 
 class MemoryFile implements DiskFile {
-  constructor(
-    readonly path: string,
-    private readonly content: Content,
-    private readonly now: () => number,
-  ) {}
+  readonly path: string
+  private readonly content: Content
+  private readonly now: () => number
+
+  constructor(path: string, content: Content, now: () => number) {
+    this.path = path
+    this.content = content
+    this.now = now
+  }
 
   get length(): number {
     return this.content.length
@@ -158,12 +168,11 @@ export class MemoryDisk implements Disk {
   readonly #directories = new Map([['/', new Set<string>()]])
   readonly #locked = new Set<string>()
   readonly #space: Space
+  private readonly now: () => number
 
   /** @param capacity maximum total size of the files in bytes */
-  constructor(
-    capacity: number,
-    private readonly now: () => number = wallClockMs,
-  ) {
+  constructor(capacity: number, now: () => number = wallClockMs) {
+    this.now = now
     this.#space = new Space(capacity)
   }
 
@@ -308,9 +317,11 @@ export class MemoryDisk implements Disk {
  */
 export class MemoryStore extends MemoryDisk {
   readonly isMemoryStore = true
+  private readonly totalBytes: number
 
-  constructor(private readonly totalBytes: number) {
+  constructor(totalBytes: number) {
     super(Number.POSITIVE_INFINITY)
+    this.totalBytes = totalBytes
   }
 
   override space(): DiskSpace {

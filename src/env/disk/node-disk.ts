@@ -1,8 +1,8 @@
 import fs from 'node:fs'
 import { dirname } from 'node:path'
-import { RUNTIME } from '../process/runtime.js'
-import { setImmediate, setTimeout } from '../time/machine-time.js'
-import { AsyncFileDeleter, RM_OPTIONS } from './async-file-deleter.js'
+import { RUNTIME } from '../process/runtime.ts'
+import { setImmediate, setTimeout } from '../time/machine-time.ts'
+import { AsyncFileDeleter, RM_OPTIONS } from './async-file-deleter.ts'
 import type {
   Disk,
   DiskCallback,
@@ -12,18 +12,18 @@ import type {
   DiskSpace,
   DiskStat,
   RenameOptions,
-} from './disk.js'
-import { attempt, diskError } from './disk.js'
-import { lockDirectory } from './disk-lock.js'
-import { DurableChanges } from './durable-changes.js'
-import { FileSharing } from './file-sharing.js'
-import { restrictToOwner, writePrivateFile } from './host-files.js'
-import { NodeFile, WritePace } from './node-file.js'
-import { OpenFiles } from './open-files.js'
-import { OpenRegions, type RegionOptions } from './open-regions.js'
-import { PageCache } from './page-cache.js'
-import { Sendfile } from './sendfile.js'
-import { IS_WINDOWS, systemRetryHost } from './sharing-retry.js'
+} from './disk.ts'
+import { attempt, diskError } from './disk.ts'
+import { lockDirectory } from './disk-lock.ts'
+import { DurableChanges } from './durable-changes.ts'
+import { FileSharing } from './file-sharing.ts'
+import { restrictToOwner, writePrivateFile } from './host-files.ts'
+import { NodeFile, WritePace } from './node-file.ts'
+import { OpenFiles } from './open-files.ts'
+import { OpenRegions, type RegionOptions } from './open-regions.ts'
+import { PageCache } from './page-cache.ts'
+import { Sendfile } from './sendfile.ts'
+import { IS_WINDOWS, systemRetryHost } from './sharing-retry.ts'
 
 /** An open file prevents renames on Windows. Other runtimes have not been measured. */
 const HAS_REGIONS = !IS_WINDOWS && RUNTIME === 'Node'

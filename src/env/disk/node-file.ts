@@ -1,5 +1,5 @@
 import fs from 'node:fs'
-import { monotonicMs } from '../time/machine-time.js'
+import { monotonicMs } from '../time/machine-time.ts'
 import {
   attempt,
   type DiskCallback,
@@ -7,11 +7,11 @@ import {
   type DiskFile,
   type DiskReadCallback,
   diskError,
-} from './disk.js'
-import type { Evictable, OpenFiles } from './open-files.js'
-import { type OpenRegions, type RegionFile, RegionsOfFile } from './open-regions.js'
-import type { PageCache } from './page-cache.js'
-import { type Sendfile, sendfileEnd } from './sendfile.js'
+} from './disk.ts'
+import type { Evictable, OpenFiles } from './open-files.ts'
+import { type OpenRegions, type RegionFile, RegionsOfFile } from './open-regions.ts'
+import type { PageCache } from './page-cache.ts'
+import { type Sendfile, sendfileEnd } from './sendfile.ts'
 
 /**
  * Larger writes use the thread pool. Its overhead is small compared with the copy, and the event loop can
@@ -78,16 +78,28 @@ export class NodeFile implements DiskFile, Evictable, RegionFile {
   #regions: RegionsOfFile | undefined
   /** Regions have outlived {@link close}, so the file may have been deleted in the meantime. */
   #closesInBackground = false
+  readonly path: string
+  private readonly pace: WritePace
+  private readonly openFiles: OpenFiles
+  private readonly pageCache: PageCache
+  private readonly openRegions: OpenRegions | undefined
+  private readonly sendfile: Sendfile
 
   constructor(
-    readonly path: string,
+    path: string,
     create: boolean,
-    private readonly pace: WritePace,
-    private readonly openFiles: OpenFiles,
-    private readonly pageCache: PageCache,
-    private readonly openRegions: OpenRegions | undefined,
-    private readonly sendfile: Sendfile,
+    pace: WritePace,
+    openFiles: OpenFiles,
+    pageCache: PageCache,
+    openRegions: OpenRegions | undefined,
+    sendfile: Sendfile,
   ) {
+    this.path = path
+    this.pace = pace
+    this.openFiles = openFiles
+    this.pageCache = pageCache
+    this.openRegions = openRegions
+    this.sendfile = sendfile
     this.#number = pageCache.addFile()
     const flags = fs.constants.O_RDWR | (create ? fs.constants.O_CREAT : 0)
     this.#fd = openFiles.attemptAt(path, () => fs.openSync(path, flags))

@@ -1,9 +1,9 @@
 import { dirname } from 'node:path'
-import { maxOpenFiles } from '../process/open-file-limit.js'
-import { setTimeout } from '../time/machine-time.js'
-import { DirectoryGuards } from './directory-guards.js'
-import { diskError } from './disk.js'
-import { retryWhileInUse, retryWhileInUseAsync } from './sharing-retry.js'
+import { maxOpenFiles } from '../process/open-file-limit.ts'
+import { setTimeout } from '../time/machine-time.ts'
+import { DirectoryGuards } from './directory-guards.ts'
+import { diskError } from './disk.ts'
+import { retryWhileInUse, retryWhileInUseAsync } from './sharing-retry.ts'
 
 /** Number of files that may be open before the process limit is looked up. */
 const MIN_OPEN_FILES = 64
@@ -49,9 +49,12 @@ export class OpenFiles {
   readonly #renamed = new Map<Evictable, string>()
   /** Tasks that run when the last descriptor of a path is closed. */
   readonly #closeTasks = new Map<string, () => void>()
+  private readonly maxOpen: number | undefined
 
   /** @param maxOpen maximum number of open files (default: derived from the process limit) */
-  constructor(private readonly maxOpen?: number) {}
+  constructor(maxOpen?: number) {
+    this.maxOpen = maxOpen
+  }
 
   /** Registers an opened descriptor. */
   add(file: Evictable): void {

@@ -1,4 +1,4 @@
-import { type DiskCallback, DiskError, type DiskFile, type FileRegion } from './disk.js'
+import { type DiskCallback, DiskError, type DiskFile, type FileRegion } from './disk.ts'
 
 /** The file from which a region gets its bytes. */
 export interface ReadableFile extends Pick<DiskFile, 'path' | 'read'> {
@@ -29,12 +29,10 @@ export class OpenRegion implements FileRegion {
   #loaded: Buffer | undefined
   #failure: DiskError | undefined
   #isReading = false
+  readonly length: number
 
-  constructor(
-    source: RegionSource,
-    position: number,
-    readonly length: number,
-  ) {
+  constructor(source: RegionSource, position: number, length: number) {
+    this.length = length
     this.#source = source
     this.#position = position
     this.end = position + length

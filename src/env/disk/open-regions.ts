@@ -1,5 +1,5 @@
-import { type DiskCallback, DiskError, diskError, type FileRegions } from './disk.js'
-import { OpenRegion, type ReadableFile, type RegionSource } from './open-region.js'
+import { type DiskCallback, DiskError, diskError, type FileRegions } from './disk.ts'
+import { OpenRegion, type ReadableFile, type RegionSource } from './open-region.ts'
 
 export interface RegionOptions {
   /** The size below which a buffer costs less than a region. */
@@ -36,8 +36,11 @@ export interface RegionFile extends ReadableFile {
 export class OpenRegions {
   readonly #files = new Set<RegionsOfFile>()
   #isSweeping = false
+  readonly options: RegionOptions
 
-  constructor(readonly options: RegionOptions) {}
+  constructor(options: RegionOptions) {
+    this.options = options
+  }
 
   /** Registers a file that gets a region. Returns false if too many have one. */
   add(file: RegionsOfFile): boolean {
@@ -83,11 +86,13 @@ export class RegionsOfFile implements FileRegions, RegionSource {
   readonly regions = new Set<OpenRegion>()
   /** After a failure, readers use buffers, so that they get the error instead of a closed connection. */
   #hasFailed = false
+  readonly file: RegionFile
+  private readonly all: OpenRegions
 
-  constructor(
-    readonly file: RegionFile,
-    private readonly all: OpenRegions,
-  ) {}
+  constructor(file: RegionFile, all: OpenRegions) {
+    this.file = file
+    this.all = all
+  }
 
   get isInUse(): boolean {
     return this.regions.size > 0

@@ -31,11 +31,13 @@ export class PageCache {
   #lastSlowMs = Number.NEGATIVE_INFINITY
   /** The counts before the current read. They take a system call, so only a read after a slow one has them. */
   #switchesBefore: ContextSwitches | undefined
+  private readonly contextSwitches: () => ContextSwitches
 
   constructor(
     maxBytes = os.totalmem() * SHARE_OF_MEMORY,
-    private readonly contextSwitches: () => ContextSwitches = () => process.resourceUsage(),
+    contextSwitches: () => ContextSwitches = () => process.resourceUsage(),
   ) {
+    this.contextSwitches = contextSwitches
     this.#maxChunks = Math.floor(maxBytes / CHUNK_BYTES)
   }
 

@@ -1,14 +1,17 @@
 import fs from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { randomBytes } from '../crypto.js'
-import { OWNER_ONLY } from './host-files.js'
+import { randomBytes } from '../crypto.ts'
+import { OWNER_ONLY } from './host-files.ts'
 
 /** A temporary file without a name, so that it also disappears if the process is killed. */
 export class ScratchFile {
   #size = 0
+  private readonly file: fs.promises.FileHandle
 
-  private constructor(private readonly file: fs.promises.FileHandle) {}
+  private constructor(file: fs.promises.FileHandle) {
+    this.file = file
+  }
 
   /** @throws NodeJS.ErrnoException */
   static async create(): Promise<ScratchFile> {

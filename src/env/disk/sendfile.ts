@@ -10,8 +10,8 @@
  */
 import fs from 'node:fs'
 import { promisify } from 'node:util'
-import { type Libc, loadLibc } from '../process/libc.js'
-import type { OpenFiles } from './open-files.js'
+import { type Libc, loadLibc } from '../process/libc.ts'
+import type { OpenFiles } from './open-files.ts'
 
 /** The size and alignment of a direct write. */
 const BLOCK_BYTES = 4096
@@ -38,8 +38,11 @@ export class Sendfile {
   readonly #isSafe = new Map<number, boolean | Promise<boolean>>()
   /** The devices on which {@link protect} has failed. It still runs, for the bytes that were sent before. */
   readonly #disabled = new Set<number>()
+  private readonly openFiles: OpenFiles
 
-  constructor(private readonly openFiles: OpenFiles) {}
+  constructor(openFiles: OpenFiles) {
+    this.openFiles = openFiles
+  }
 
   /** Returns libc if sendfile is known to be safe for the file. The first call starts the probe. */
   libcFor(file: SentFile): Libc | undefined {

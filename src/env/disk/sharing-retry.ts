@@ -1,4 +1,4 @@
-import { monotonicMs, setTimeout } from '../time/machine-time.js'
+import { monotonicMs, setTimeout } from '../time/machine-time.ts'
 
 /** Maximum time in ms that an asynchronous operation waits for a file that is in use. */
 export const SHARING_TIMEOUT_MS = 30_000

@@ -1,4 +1,4 @@
-import type { NetworkAddress } from './network.js'
+import type { NetworkAddress } from './network.ts'
 
 export const MAX_PORT = 65_535
 const ADDRESS = /^(?:\[([0-9a-fA-F:.]+)\]|([^\s:[\]/]+)):(\d{1,5})$/

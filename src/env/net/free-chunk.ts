@@ -1,5 +1,5 @@
 import { MessageChannel, type MessagePort } from 'node:worker_threads'
-import { RUNTIME } from '../process/runtime.js'
+import { RUNTIME } from '../process/runtime.ts'
 
 /** Smaller chunks cost less to collect than to transfer. */
 const MIN_FREED_BYTES = 32 * 1024

@@ -1,5 +1,5 @@
-import type { NetworkAddress } from './network.js'
-import type { TlsServer } from './tls.js'
+import type { NetworkAddress } from './network.ts'
+import type { TlsServer } from './tls.ts'
 
 /** The client of a connection. All requests of the connection share this object. */
 export interface HttpClient {

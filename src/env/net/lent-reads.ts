@@ -1,7 +1,7 @@
 import type net from 'node:net'
 import { Readable } from 'node:stream'
-import { RUNTIME } from '../process/runtime.js'
-import type { SocketListener } from './network.js'
+import { RUNTIME } from '../process/runtime.ts'
+import type { SocketListener } from './network.ts'
 
 const SHARED_BYTES = 128 * 1024
 

@@ -2,7 +2,7 @@
 
 import { BlockList, isIPv6 } from 'node:net'
 import os from 'node:os'
-import type { Network } from './network.js'
+import type { Network } from './network.ts'
 
 /** The default names of the bridges of container engines and of their virtual machines. */
 const CONTAINER_BRIDGE =

@@ -1,6 +1,6 @@
-import type { Clock } from '../time/clock.js'
-import { queueMicrotask } from '../time/machine-time.js'
-import { MemoryRegionWriter, type RegionPace } from './memory-region-writer.js'
+import type { Clock } from '../time/clock.ts'
+import { queueMicrotask } from '../time/machine-time.ts'
+import { MemoryRegionWriter, type RegionPace } from './memory-region-writer.ts'
 import {
   type Network,
   type NetworkAddress,
@@ -8,7 +8,7 @@ import {
   type NetworkListener,
   type NetworkSocket,
   type SocketListener,
-} from './network.js'
+} from './network.ts'
 
 const FIRST_EPHEMERAL_PORT = 49_152
 /** Overwrites a buffer that a listener has returned. */
@@ -51,8 +51,11 @@ export class MemoryNetwork {
   /** IP addresses by machine name. */
   readonly #addresses = new Map<string, string>()
   #lastPort = FIRST_EPHEMERAL_PORT
+  private readonly clock: Clock
 
-  constructor(private readonly clock: Clock) {}
+  constructor(clock: Clock) {
+    this.clock = clock
+  }
 
   /** Returns the network as seen from one machine, whose name is also its host name. */
   machine(name: string): Network {
@@ -189,13 +192,17 @@ class Link {
   /** The number of packets whose latency has elapsed. */
   #due = 0
   #lastDueMs = 0
+  readonly network: MemoryNetwork
+  readonly clock: Clock
+  private readonly from: string
+  readonly to: string
 
-  constructor(
-    readonly network: MemoryNetwork,
-    readonly clock: Clock,
-    private readonly from: string,
-    readonly to: string,
-  ) {}
+  constructor(network: MemoryNetwork, clock: Clock, from: string, to: string) {
+    this.network = network
+    this.clock = clock
+    this.from = from
+    this.to = to
+  }
 
   send(arrive: () => void): void {
     this.#inFlight.push(arrive)
@@ -236,14 +243,17 @@ class MemorySocket implements NetworkSocket {
   #hasEnded = false
   #hasPeerEnded = false
   #isClosed = false
+  /** The open sockets of this socket's machine. */
+  private readonly open: Set<MemorySocket>
+  readonly local: NetworkAddress
+  readonly remote: NetworkAddress
+  readonly link: Link
 
-  constructor(
-    /** The open sockets of this socket's machine. */
-    private readonly open: Set<MemorySocket>,
-    readonly local: NetworkAddress,
-    readonly remote: NetworkAddress,
-    readonly link: Link,
-  ) {
+  constructor(open: Set<MemorySocket>, local: NetworkAddress, remote: NetworkAddress, link: Link) {
+    this.open = open
+    this.local = local
+    this.remote = remote
+    this.link = link
     open.add(this)
     const { regionPace } = link.network
     if (regionPace === undefined) return

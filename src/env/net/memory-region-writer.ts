@@ -1,5 +1,5 @@
-import type { Chunk, DiskError, FileRegion } from '../disk/disk.js'
-import type { Clock } from '../time/clock.js'
+import type { Chunk, DiskError, FileRegion } from '../disk/disk.ts'
+import type { Clock } from '../time/clock.ts'
 
 /** How the sockets of a simulated network send file regions. */
 export interface RegionPace {
@@ -21,12 +21,15 @@ export interface RegionWriterEvents {
 export class MemoryRegionWriter {
   queuedBytes = 0
   readonly #queue: { readonly chunk: Chunk; readonly done: (() => void) | undefined }[] = []
+  private readonly clock: Clock
+  private readonly pace: RegionPace
+  private readonly events: RegionWriterEvents
 
-  constructor(
-    private readonly clock: Clock,
-    private readonly pace: RegionPace,
-    private readonly events: RegionWriterEvents,
-  ) {}
+  constructor(clock: Clock, pace: RegionPace, events: RegionWriterEvents) {
+    this.clock = clock
+    this.pace = pace
+    this.events = events
+  }
 
   get isIdle(): boolean {
     return this.#queue.length === 0

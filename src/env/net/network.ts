@@ -1,15 +1,14 @@
-import type { Chunk, DiskError } from '../disk/disk.js'
-import type { TlsClient, TlsServer } from './tls.js'
+import type { Chunk, DiskError } from '../disk/disk.ts'
+import type { TlsClient, TlsServer } from './tls.ts'
 
 /** A failure to listen or to connect. */
 export class NetworkError extends Error {
+  readonly code: string
+
   /** @param code the system error code, such as EADDRINUSE, EACCES or ECONNREFUSED */
-  constructor(
-    readonly code: string,
-    message: string,
-    options?: ErrorOptions,
-  ) {
+  constructor(code: string, message: string, options?: ErrorOptions) {
     super(message, options)
+    this.code = code
     this.name = 'NetworkError'
   }
 }

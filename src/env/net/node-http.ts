@@ -1,9 +1,9 @@
 import type { IncomingMessage, Server, ServerResponse } from 'node:http'
 import { type AddressInfo, createServer, type Socket, type Server as TcpServer } from 'node:net'
 import type { TLSSocket } from 'node:tls'
-import { isPromise } from '../../util/is-promise.js'
-import { RUNTIME } from '../process/runtime.js'
-import { yieldToEventLoop } from '../time/scheduler.js'
+import { isPromise } from '../../util/is-promise.ts'
+import { RUNTIME } from '../process/runtime.ts'
+import { yieldToEventLoop } from '../time/scheduler.ts'
 import type {
   HttpClient,
   HttpHandler,
@@ -15,10 +15,10 @@ import type {
   HttpRefusal,
   HttpRequest,
   HttpResponse,
-} from './http.js'
-import { NetworkError } from './network.js'
-import { listen } from './node-listen.js'
-import { RequestDeadline } from './request-deadline.js'
+} from './http.ts'
+import { NetworkError } from './network.ts'
+import { listen } from './node-listen.ts'
+import { RequestDeadline } from './request-deadline.ts'
 
 const LOOPBACK = ['127.0.0.1', '::1'] as const
 const ALL_INTERFACES = ['0.0.0.0', '::'] as const
@@ -51,14 +51,22 @@ class AddressServer {
   readonly server: Server
   readonly #clients = new WeakMap<Socket, HttpClient>()
   readonly #deadlines = new WeakMap<Socket, RequestDeadline>()
+  private readonly handler: HttpHandler
+  private readonly limits: HttpLimits
+  private readonly inFlight: InFlight
+  private readonly secure: ((socket: Socket) => Socket) | undefined
 
   constructor(
     http: Http,
-    private readonly handler: HttpHandler,
-    private readonly limits: HttpLimits,
-    private readonly inFlight: InFlight,
-    private readonly secure: ((socket: Socket) => Socket) | undefined,
+    handler: HttpHandler,
+    limits: HttpLimits,
+    inFlight: InFlight,
+    secure: ((socket: Socket) => Socket) | undefined,
   ) {
+    this.handler = handler
+    this.limits = limits
+    this.inFlight = inFlight
+    this.secure = secure
     this.server = http.createServer(
       {
         maxHeaderSize: MAX_HEADER_BYTES,
@@ -281,13 +289,17 @@ class LazyPort {
   readonly #accepted = new Set<Socket>()
   #opening: Promise<AddressServer | undefined> | undefined
   #server: AddressServer | undefined
+  private readonly open: () => Promise<AddressServer | undefined>
+  private readonly admits: HttpListenOptions['admits']
 
   /** @param open creates the server, or returns undefined if that fails */
   constructor(
-    private readonly open: () => Promise<AddressServer | undefined>,
+    open: () => Promise<AddressServer | undefined>,
     maxConnections: number,
-    private readonly admits: HttpListenOptions['admits'],
+    admits: HttpListenOptions['admits'],
   ) {
+    this.open = open
+    this.admits = admits
     this.#port.maxConnections = maxConnections
   }
 
@@ -350,7 +362,7 @@ export const systemHttp: HttpNetwork = {
     const serve = async (): Promise<AddressServer | undefined> => {
       try {
         loading ??= handler()
-        const secured = tls && import('./tls-socket.js')
+        const secured = tls && import('./tls-socket.ts')
         const [http, loaded, secure] = await Promise.all([import('node:http'), loading, secured])
         return new AddressServer(http, loaded, limits, inFlight, secure?.httpsUpgrade(tls!))
       } catch {

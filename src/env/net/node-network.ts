@@ -1,12 +1,12 @@
 import dns from 'node:dns'
 import net from 'node:net'
 import type { ConnectionOptions } from 'node:tls'
-import { maxOpenSockets } from '../process/open-file-limit.js'
-import { type Network, NetworkError, type NetworkListener, type NetworkSocket } from './network.js'
-import { listen, networkError } from './node-listen.js'
-import { NodeSocket } from './node-socket.js'
-import { shareLookups } from './shared-lookup.js'
-import type { TlsClient, TlsServer } from './tls.js'
+import { maxOpenSockets } from '../process/open-file-limit.ts'
+import { type Network, NetworkError, type NetworkListener, type NetworkSocket } from './network.ts'
+import { listen, networkError } from './node-listen.ts'
+import { NodeSocket } from './node-socket.ts'
+import { shareLookups } from './shared-lookup.ts'
+import type { TlsClient, TlsServer } from './tls.ts'
 
 /** Below this number of sockets, the open file limit is not even looked up. */
 const FEW_SOCKETS = 32
@@ -44,7 +44,7 @@ export const systemNetwork: Network = {
 const plainSocket = (socket: net.Socket): NetworkSocket => new NodeSocket(socket)
 
 async function secureSockets(tls: TlsServer): Promise<typeof plainSocket> {
-  const { TlsServerSocket } = await import('./tls-socket.js')
+  const { TlsServerSocket } = await import('./tls-socket.ts')
   return (socket) => new TlsServerSocket(socket, tls)
 }
 

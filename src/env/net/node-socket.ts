@@ -1,9 +1,9 @@
 import type net from 'node:net'
-import type { Chunk } from '../disk/disk.js'
-import { freeChunk } from './free-chunk.js'
-import { lendReads } from './lent-reads.js'
-import type { NetworkAddress, NetworkSocket, SocketListener } from './network.js'
-import { SocketWriter } from './socket-writer.js'
+import type { Chunk } from '../disk/disk.ts'
+import { freeChunk } from './free-chunk.ts'
+import { lendReads } from './lent-reads.ts'
+import type { NetworkAddress, NetworkSocket, SocketListener } from './network.ts'
+import { SocketWriter } from './socket-writer.ts'
 
 const MAPPED_IPV4 = '::ffff:'
 
@@ -60,8 +60,10 @@ export class NodeSocket implements NetworkSocket {
   readonly local: NetworkAddress
   readonly #writer: SocketWriter
   #listener: SocketListener | undefined
+  private readonly socket: net.Socket
 
-  constructor(private readonly socket: net.Socket) {
+  constructor(socket: net.Socket) {
+    this.socket = socket
     const { remote, local } = addressesOf(socket)
     this.remote = remote
     this.local = local

@@ -1,5 +1,5 @@
-import { setImmediate } from '../time/machine-time.js'
-import type { SocketListener } from './network.js'
+import { setImmediate } from '../time/machine-time.ts'
+import type { SocketListener } from './network.ts'
 
 /** The maximum payload of a TLS record. */
 export const RECORD_BYTES = 16 * 1024
@@ -14,8 +14,11 @@ export class RecordGatherer {
   #records: Buffer[] = []
   #bytes = 0
   #isWaiting = false
+  private readonly listener: SocketListener
 
-  constructor(private readonly listener: SocketListener) {}
+  constructor(listener: SocketListener) {
+    this.listener = listener
+  }
 
   add(record: Buffer): void {
     this.#records.push(record)

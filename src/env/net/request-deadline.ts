@@ -1,5 +1,5 @@
 import type { Socket } from 'node:net'
-import { systemClock, type Timer } from '../time/clock.js'
+import { systemClock, type Timer } from '../time/clock.ts'
 
 /**
  * Closes an HTTP connection whose next request does not arrive in time. Node enforces its own request
@@ -9,13 +9,15 @@ export class RequestDeadline {
   #timer: Timer | undefined
   /** The number of complete requests without a response. */
   #pending = 0
+  private readonly socket: Socket
+  private readonly timeoutMs: number
+  private readonly idleMs: number
 
   /** @param idleMs additional time between a response and the next request */
-  constructor(
-    private readonly socket: Socket,
-    private readonly timeoutMs: number,
-    private readonly idleMs: number,
-  ) {
+  constructor(socket: Socket, timeoutMs: number, idleMs: number) {
+    this.socket = socket
+    this.timeoutMs = timeoutMs
+    this.idleMs = idleMs
     socket.once('close', () => this.#timer?.cancel())
     this.#start(timeoutMs)
   }

@@ -1,5 +1,5 @@
 import { Writable } from 'node:stream'
-import { RUNTIME } from '../process/runtime.js'
+import { RUNTIME } from '../process/runtime.ts'
 
 /** The members of `net.Socket` that are used. `_handle` is undocumented. */
 interface SocketWithHandle {

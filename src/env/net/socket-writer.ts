@@ -1,10 +1,10 @@
 import type { Writable } from 'node:stream'
-import { BufferPool } from '../../util/buffer-pool.js'
-import { Queue } from '../../util/queue.js'
-import type { Chunk, DiskError, FileRegion } from '../disk/disk.js'
-import { monotonicMs, nextTick } from '../time/machine-time.js'
-import { Scheduler } from '../time/scheduler.js'
-import { descriptorOf } from './socket-descriptor.js'
+import { BufferPool } from '../../util/buffer-pool.ts'
+import { Queue } from '../../util/queue.ts'
+import type { Chunk, DiskError, FileRegion } from '../disk/disk.ts'
+import { monotonicMs, nextTick } from '../time/machine-time.ts'
+import { Scheduler } from '../time/scheduler.ts'
+import { descriptorOf } from './socket-descriptor.ts'
 
 /**
  * Maximum size of one write to the stream. Node reports only complete writes, so slices make the progress of a large
@@ -55,11 +55,13 @@ export class SocketWriter {
   #regions = 0
   /** The piece of a region in the current slice. */
   #piece: { readonly region: FileRegion; readonly buffer: Buffer } | undefined
+  private readonly stream: Writable
+  private readonly events: SocketWriterEvents
 
-  constructor(
-    private readonly stream: Writable,
-    private readonly events: SocketWriterEvents,
-  ) {}
+  constructor(stream: Writable, events: SocketWriterEvents) {
+    this.stream = stream
+    this.events = events
+  }
 
   /** See `NetworkSocket.write`. */
   write(buffers: readonly Chunk[], done?: () => void): void {

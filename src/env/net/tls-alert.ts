@@ -29,11 +29,12 @@ const SECRET = /^SERVER_TRAFFIC_SECRET_0 \w+ (\w+)/
 export class TlsAlerts {
   /** The server's application traffic secret (TLS 1.3 only). */
   #secret: Buffer | undefined
+  private readonly wire: net.Socket
+  private readonly secure: TLSSocket
 
-  constructor(
-    private readonly wire: net.Socket,
-    private readonly secure: TLSSocket,
-  ) {
+  constructor(wire: net.Socket, secure: TLSSocket) {
+    this.wire = wire
+    this.secure = secure
     secure.on('keylog', (line: Buffer) => {
       const hex = SECRET.exec(line.toString('latin1'))?.[1]
       if (hex !== undefined) this.#secret = Buffer.from(hex, 'hex')

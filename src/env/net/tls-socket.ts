@@ -1,17 +1,17 @@
 import type net from 'node:net'
 import { TLSSocket } from 'node:tls'
-import { RUNTIME } from '../process/runtime.js'
+import { RUNTIME } from '../process/runtime.ts'
 import {
   type NetworkAddress,
   NetworkError,
   type NetworkSocket,
   type SocketListener,
-} from './network.js'
-import { addressesOf, forwardEvents, readBuffered } from './node-socket.js'
-import { RecordGatherer } from './record-gatherer.js'
-import { SocketWriter } from './socket-writer.js'
-import type { ClientAuth, TlsServer } from './tls.js'
-import { plainAlert, TlsAlert, TlsAlerts } from './tls-alert.js'
+} from './network.ts'
+import { addressesOf, forwardEvents, readBuffered } from './node-socket.ts'
+import { RecordGatherer } from './record-gatherer.ts'
+import { SocketWriter } from './socket-writer.ts'
+import type { ClientAuth, TlsServer } from './tls.ts'
+import { plainAlert, TlsAlert, TlsAlerts } from './tls-alert.ts'
 
 /** The first byte of a TLS handshake (RFC 8446, 5.1). */
 const HANDSHAKE_RECORD = 22
@@ -100,11 +100,12 @@ export class TlsServerSocket implements NetworkSocket {
   #secure: TLSSocket | undefined
   #listener: SocketListener | undefined
   #writer: SocketWriter | undefined
+  private readonly wire: net.Socket
+  private readonly tls: TlsServer
 
-  constructor(
-    private readonly wire: net.Socket,
-    private readonly tls: TlsServer,
-  ) {
+  constructor(wire: net.Socket, tls: TlsServer) {
+    this.wire = wire
+    this.tls = tls
     const { remote, local } = addressesOf(wire)
     this.remote = remote
     this.local = local

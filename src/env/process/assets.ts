@@ -2,7 +2,7 @@ import fs from 'node:fs'
 import { createRequire } from 'node:module'
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { moduleBase } from './runtime-require.js'
+import { moduleBase } from './runtime-require.ts'
 
 /**
  * Reads a text file that the build put in `dist` or in the single executable.

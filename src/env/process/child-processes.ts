@@ -1,8 +1,8 @@
 import { spawn } from 'node:child_process'
 import fs from 'node:fs'
 import { createInterface } from 'node:readline'
-import { OWNER_ONLY } from '../disk/host-files.js'
-import { HAS_SIGNALS, PARENT_VARIABLE, STOP_ON_EOF_VARIABLE } from './processes.js'
+import { OWNER_ONLY } from '../disk/host-files.ts'
+import { HAS_SIGNALS, PARENT_VARIABLE, STOP_ON_EOF_VARIABLE } from './processes.ts'
 
 /** A child process that outlives this one. */
 export interface DetachedProcess {

@@ -15,8 +15,8 @@ import Module from 'node:module'
 import { dirname, join } from 'node:path'
 import { type Context, Script } from 'node:vm'
 import zlib from 'node:zlib'
-import { createPrivateDirectory, replaceFile } from '../disk/private-file.js'
-import { CACHE_DEPTH, cacheDirectory } from './cache-directory.js'
+import { createPrivateDirectory, replaceFile } from '../disk/private-file.ts'
+import { CACHE_DEPTH, cacheDirectory } from './cache-directory.ts'
 
 /** Maximum number of cache files, one per script, installation and Node build. The oldest are deleted. */
 const MAX_CACHE_FILES = 24

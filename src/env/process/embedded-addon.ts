@@ -5,8 +5,8 @@ import { tmpdir } from 'node:os'
 import { join, toNamespacedPath } from 'node:path'
 import { getRawAsset } from 'node:sea'
 import { getEnvironmentData, isMainThread, setEnvironmentData } from 'node:worker_threads'
-import { createPrivateDirectory, ensurePrivateFile } from '../disk/private-file.js'
-import { CACHE_DEPTH, cacheDirectory } from './cache-directory.js'
+import { createPrivateDirectory, ensurePrivateFile } from '../disk/private-file.ts'
+import { CACHE_DEPTH, cacheDirectory } from './cache-directory.ts'
 
 const LOCATIONS_KEY = 'samsa.addonLocations'
 

@@ -1,5 +1,5 @@
-import { exceedsValues } from '../../util/json-size.js'
-import { heapLimitBytes } from './heap.js'
+import { exceedsValues } from '../../util/json-size.ts'
+import { heapLimitBytes } from './heap.ts'
 
 /** The heap usage of a parsed value and its conversion. */
 const BYTES_PER_VALUE = 90

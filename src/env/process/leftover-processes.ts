@@ -1,7 +1,7 @@
 // The processes that remain after an interrupted command. Daemons have their own group, and are spared.
 
 import fs from 'node:fs'
-import { type Clock, pause } from '../time/clock.js'
+import { type Clock, pause } from '../time/clock.ts'
 
 const POLL_MS = 50
 /** The time in ms that the processes get after each signal. */

@@ -1,5 +1,5 @@
-import { globalThis as nodeGlobal } from './node-global.js'
-import { RUNTIME } from './runtime.js'
+import { globalThis as nodeGlobal } from './node-global.ts'
+import { RUNTIME } from './runtime.ts'
 
 /** Functions of the C library on 64-bit Linux. Each returns -1 after an error. */
 export interface Libc {

@@ -3,9 +3,9 @@ import fs, { readFileSync } from 'node:fs'
 import paths, { basename, dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import zlib from 'node:zlib'
-import { CompiledScript, compileCacheDirectory } from './compiled-script.js'
-import { globalThis as nodeGlobal } from './node-global.js'
-import { findSandboxContext } from './sandbox-context.js'
+import { CompiledScript, compileCacheDirectory } from './compiled-script.ts'
+import { globalThis as nodeGlobal } from './node-global.ts'
+import { findSandboxContext } from './sandbox-context.ts'
 
 const FIRST_LINE = 'module.exports ='
 
@@ -63,11 +63,13 @@ const hasSpies = (): boolean =>
 class ChunkLoader {
   readonly #modules = new Map<string, { exports: object }>()
   #coreScript: CompiledScript | undefined
+  private readonly manifest: ChunkManifest
+  private readonly base: string
 
-  constructor(
-    private readonly manifest: ChunkManifest,
-    private readonly base: string,
-  ) {}
+  constructor(manifest: ChunkManifest, base: string) {
+    this.manifest = manifest
+    this.base = base
+  }
 
   /** Returns the exports of a chunk or of a built-in module. */
   require(id: string): unknown {

@@ -1,5 +1,5 @@
 import { createRequire } from 'node:module'
-import { runtimeRequire } from './runtime-require.js'
+import { runtimeRequire } from './runtime-require.ts'
 
 const ABI_SUFFIXES: Partial<Record<NodeJS.Platform, readonly string[]>> = {
   linux: ['-gnu', '-musl'],

@@ -1,7 +1,7 @@
 import { type ChildProcess, spawn } from 'node:child_process'
 import { randomUUID } from 'node:crypto'
 import fs from 'node:fs'
-import type { Clock, Timer } from '../time/clock.js'
+import type { Clock, Timer } from '../time/clock.ts'
 
 /** Interval between two searches for descendants that have left the process group, in ms. */
 const SCAN_MS = 100

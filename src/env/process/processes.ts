@@ -1,5 +1,5 @@
 import fs from 'node:fs'
-import type { Clock } from '../time/clock.js'
+import type { Clock } from '../time/clock.ts'
 
 const PARENT_POLL_MS = 250
 /** Holds the parent's process ID, because the parent may exit before the child reads `process.ppid`. */

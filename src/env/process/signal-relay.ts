@@ -1,14 +1,14 @@
 import { type ChildProcess, spawn } from 'node:child_process'
-import type { Clock } from '../time/clock.js'
-import { signalGroup } from './process-tree.js'
-import { HAS_SIGNALS } from './processes.js'
+import type { Clock } from '../time/clock.ts'
+import { signalGroup } from './process-tree.ts'
+import { HAS_SIGNALS } from './processes.ts'
 import {
   childIgnoresHangup,
   noteRelayedSignal,
   RELAYED_SIGNALS,
   relaySignals,
   SAME_SIGNAL_MS,
-} from './signals.js'
+} from './signals.ts'
 
 /** The probe's exit code is this number plus the index of its signal in `RELAYED_SIGNALS`. */
 const FIRST_EXIT_CODE = 100
@@ -73,8 +73,11 @@ export class SignalRelay {
   readonly #endRelay = relaySignals((signal) => {
     this.#pending = this.#pending.then(() => this.#forward(signal))
   })
+  private readonly clock: Clock
 
-  constructor(private readonly clock: Clock) {}
+  constructor(clock: Clock) {
+    this.clock = clock
+  }
 
   async lastInterruption(): Promise<Interruption | undefined> {
     // Node can report the child's exit before the signal that has caused it.

@@ -12,10 +12,10 @@ import { spawnSync } from 'node:child_process'
 import { closeSync, constants as fileConstants, openSync } from 'node:fs'
 import { constants } from 'node:os'
 import { isatty } from 'node:tty'
-import type { Logger } from '../logger.js'
-import { memoryInUse } from '../net/host.js'
-import { monotonicMs, setImmediate, setTimeout } from '../time/machine-time.js'
-import { HAS_SIGNALS } from './processes.js'
+import type { Logger } from '../logger.ts'
+import { memoryInUse } from '../net/host.ts'
+import { monotonicMs, setImmediate, setTimeout } from '../time/machine-time.ts'
+import { HAS_SIGNALS } from './processes.ts'
 
 /** An exit code, or the signal that ends a process. */
 export type ExitStatus = number | NodeJS.Signals

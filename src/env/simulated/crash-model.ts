@@ -1,4 +1,4 @@
-import type { Random } from '../random.js'
+import type { Random } from '../random.ts'
 
 /**
  * The part of an unsynced write that survives a crash: all, none, only the new file length, or a number of

@@ -9,17 +9,17 @@ import {
   type DiskSpace,
   type DiskStat,
   type RenameOptions,
-} from '../disk/disk.js'
-import { FileSharing, type SharingHost } from '../disk/file-sharing.js'
-import { type Evictable, OpenFiles } from '../disk/open-files.js'
-import { OpenRegions, type RegionFile, RegionsOfFile } from '../disk/open-regions.js'
-import { retryWhileInUse } from '../disk/sharing-retry.js'
-import type { Random } from '../random.js'
-import type { Clock } from '../time/clock.js'
-import { randomCrashModel } from './crash-model.js'
-import { SimulatedFile } from './simulated-file.js'
-import { Namespace, parentOf } from './simulated-namespace.js'
-import { type ShareMode, WindowsRules } from './windows-rules.js'
+} from '../disk/disk.ts'
+import { FileSharing, type SharingHost } from '../disk/file-sharing.ts'
+import { type Evictable, OpenFiles } from '../disk/open-files.ts'
+import { OpenRegions, type RegionFile, RegionsOfFile } from '../disk/open-regions.ts'
+import { retryWhileInUse } from '../disk/sharing-retry.ts'
+import type { Random } from '../random.ts'
+import type { Clock } from '../time/clock.ts'
+import { randomCrashModel } from './crash-model.ts'
+import { SimulatedFile } from './simulated-file.ts'
+import { Namespace, parentOf } from './simulated-namespace.ts'
+import { type ShareMode, WindowsRules } from './windows-rules.ts'
 
 /**
  * The file system that a disk simulates.
@@ -63,11 +63,12 @@ export class SimulatedDisk {
   behaviour: DiskBehaviour = HEALTHY
   /** Enables regions from the next mount on. As with a real disk, Windows has none. */
   regions: SimulatedRegions | undefined
+  private readonly random: Random
+  readonly platform: DiskPlatform
 
-  constructor(
-    private readonly random: Random,
-    readonly platform: DiskPlatform = 'linux',
-  ) {
+  constructor(random: Random, platform: DiskPlatform = 'linux') {
+    this.random = random
+    this.platform = platform
     const options = { ignoresCase: platform !== 'linux', hasJournal: platform === 'windows' }
     this.#names = new Namespace(options)
   }
@@ -113,13 +114,16 @@ class SimulatedProcessDisk implements Disk {
   /** Undefined on other platforms than Windows. */
   readonly rules: WindowsRules | undefined
   readonly openRegions: OpenRegions | undefined
+  private readonly names: Namespace
+  private readonly clock: Clock
+  readonly random: Random
+  private readonly machine: SimulatedDisk
 
-  constructor(
-    private readonly names: Namespace,
-    private readonly clock: Clock,
-    readonly random: Random,
-    private readonly machine: SimulatedDisk,
-  ) {
+  constructor(names: Namespace, clock: Clock, random: Random, machine: SimulatedDisk) {
+    this.names = names
+    this.clock = clock
+    this.random = random
+    this.machine = machine
     const isWindows = machine.platform === 'windows'
     const nowMs = (): number => clock.monotonicMs() + this.#blockedMs
     this.rules = isWindows ? new WindowsRules(nowMs) : undefined
@@ -379,12 +383,12 @@ class OpenFile implements DiskFile, Evictable, RegionFile {
   #isClosing = false
   #inFlight = 0
   #file: SimulatedFile
+  readonly path: string
+  private readonly disk: SimulatedProcessDisk
 
-  constructor(
-    readonly path: string,
-    file: SimulatedFile,
-    private readonly disk: SimulatedProcessDisk,
-  ) {
+  constructor(path: string, file: SimulatedFile, disk: SimulatedProcessDisk) {
+    this.path = path
+    this.disk = disk
     this.#file = file
     this.regions = disk.openRegions && new RegionsOfFile(this, disk.openRegions)
     this.#openHandle()

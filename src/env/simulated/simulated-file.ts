@@ -1,4 +1,4 @@
-import type { CrashModel } from './crash-model.js'
+import type { CrashModel } from './crash-model.ts'
 
 interface Write {
   readonly kind: 'write'

@@ -1,5 +1,5 @@
-import type { CrashModel } from './crash-model.js'
-import { SimulatedFile } from './simulated-file.js'
+import type { CrashModel } from './crash-model.ts'
+import { SimulatedFile } from './simulated-file.ts'
 
 type Node = SimulatedFile | Directory
 /** Entries by name, or by lowercase name on a case-insensitive file system. */
@@ -56,8 +56,11 @@ export class Namespace {
   #last = { path: '', names: [''] }
   /** The directory of each unsynced change, in order. */
   readonly #journal: Directory[] = []
+  private readonly options: NamespaceOptions
 
-  constructor(private readonly options: NamespaceOptions = {}) {}
+  constructor(options: NamespaceOptions = {}) {
+    this.options = options
+  }
 
   file(path: string): SimulatedFile | undefined {
     const node = this.#node(path)

@@ -1,5 +1,5 @@
-import { DiskError } from '../disk/disk.js'
-import type { SimulatedFile } from './simulated-file.js'
+import { DiskError } from '../disk/disk.ts'
+import type { SimulatedFile } from './simulated-file.ts'
 
 /** The access that a handle grants to others (`dwShareMode` of CreateFile). */
 export type ShareMode = 'all' | 'read-write' | 'none'
@@ -30,8 +30,11 @@ export class WindowsRules {
   #scans: Scan[] = []
   /** Deleted files that may still be open, by lowercase path. */
   readonly #deletePending = new Map<string, SimulatedFile>()
+  private readonly nowMs: () => number
 
-  constructor(private readonly nowMs: () => number) {}
+  constructor(nowMs: () => number) {
+    this.nowMs = nowMs
+  }
 
   opened(file: SimulatedFile): void {
     this.#handles.set(file, (this.#handles.get(file) ?? 0) + 1)

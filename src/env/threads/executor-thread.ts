@@ -1,6 +1,6 @@
 import { parentPort } from 'node:worker_threads'
-import type { AnyJob } from './executor.js'
-import { type JobFailure, type JobReply, type JobRequest, pack, unpack } from './job-message.js'
+import type { AnyJob } from './executor.ts'
+import { type JobFailure, type JobReply, type JobRequest, pack, unpack } from './job-message.ts'
 
 /** Serves job requests from the {@link ThreadExecutor} that started this worker thread. */
 export function serveJobs(jobs: readonly AnyJob[]): void {

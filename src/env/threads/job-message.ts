@@ -1,4 +1,4 @@
-import { isBytes } from '../../util/realms.js'
+import { isBytes } from '../../util/realms.ts'
 
 /** A message to a worker thread. */
 export interface JobRequest {

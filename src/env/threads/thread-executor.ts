@@ -1,15 +1,15 @@
 import { createRequire } from 'node:module'
 import os from 'node:os'
 import type { Worker } from 'node:worker_threads'
-import { clearTimeout, setTimeout, type TimerHandle } from '../time/machine-time.js'
+import { clearTimeout, setTimeout, type TimerHandle } from '../time/machine-time.ts'
 import {
   type Executor,
   ExecutorFullError,
   inlineExecutor,
   type Job,
   JobTimeoutError,
-} from './executor.js'
-import { type JobReply, type JobRequest, pack, unpack } from './job-message.js'
+} from './executor.ts'
+import { type JobReply, type JobRequest, pack, unpack } from './job-message.ts'
 
 type WorkerThreads = typeof import('node:worker_threads')
 

@@ -1,4 +1,4 @@
-import { clearTimeout, setTimeout } from './machine-time.js'
+import { clearTimeout, setTimeout } from './machine-time.ts'
 
 /** Calls `task` once: when the returned function is called, or after the delay. The timer lets the process exit. */
 export function callWithin(delayMs: number, task: () => void): () => void {

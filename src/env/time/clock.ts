@@ -5,7 +5,7 @@ import {
   setTimeout,
   type TimerHandle,
   wallClockMs,
-} from './machine-time.js'
+} from './machine-time.ts'
 
 /** A callback scheduled on a {@link Clock}. */
 export interface Timer {
@@ -59,11 +59,10 @@ const MONOTONIC_START_MS = 1e11
 class SystemTimer implements Timer {
   #handle: TimerHandle | undefined
   readonly #dueMs: number
+  private readonly callback: () => void
 
-  constructor(
-    delayMs: number,
-    private readonly callback: () => void,
-  ) {
+  constructor(delayMs: number, callback: () => void) {
+    this.callback = callback
     this.#dueMs = monotonicMs() + delayMs
     this.#arm(delayMs)
   }

@@ -1,4 +1,4 @@
-import { clearInterval, monotonicMs, setInterval } from './machine-time.js'
+import { clearInterval, monotonicMs, setInterval } from './machine-time.ts'
 
 const INTERVAL_MS = 50
 /** Longer than typical metrics scrape intervals. */

@@ -1,4 +1,4 @@
-import { type Clock, systemClock, type Timer } from './clock.js'
+import { type Clock, systemClock, type Timer } from './clock.ts'
 
 /**
  * A clock whose monotonic time excludes stalls of this process. Nodes that share the process use it to
@@ -8,12 +8,14 @@ export class LivenessClock implements Clock {
   #stalledMs = 0
   #lastTickMs = 0
   #tick: Timer | undefined
+  private readonly tickMs: number
+  private readonly base: Clock
 
   /** @param tickMs the sampling interval; one event-loop iteration counts as at most twice this time */
-  constructor(
-    private readonly tickMs: number,
-    private readonly base: Clock = systemClock,
-  ) {}
+  constructor(tickMs: number, base: Clock = systemClock) {
+    this.tickMs = tickMs
+    this.base = base
+  }
 
   /** Starts to detect stalls. */
   start(): void {

@@ -1,7 +1,7 @@
 import { performance } from 'node:perf_hooks'
 import timers from 'node:timers'
 import { runInNewContext } from 'node:vm'
-import { RUNTIME } from '../process/runtime.js'
+import { RUNTIME } from '../process/runtime.ts'
 
 /*
  * The system time and timers, captured at load time. Fake timers in test runners replace them on

@@ -1,5 +1,5 @@
-import { globalThis as nodeGlobal } from '../process/node-global.js'
-import { clearTimeout, setTimeout } from './machine-time.js'
+import { globalThis as nodeGlobal } from '../process/node-global.ts'
+import { clearTimeout, setTimeout } from './machine-time.ts'
 
 /** A real tick precedes every timer. Fake timers that advance by themselves run it within about 20 ms. */
 const TICK_TIMEOUT_MS = 1000

@@ -8,9 +8,9 @@
  *
  * Any state can change during a yield. Check it again afterwards.
  */
-import { Queue } from '../../util/queue.js'
-import type { Clock } from './clock.js'
-import { setImmediate } from './machine-time.js'
+import { Queue } from '../../util/queue.ts'
+import type { Clock } from './clock.ts'
+import { setImmediate } from './machine-time.ts'
 
 /** The event loop to yield to. Every `Disk` is one, which lets simulations control the order. */
 export interface EventLoop {
@@ -110,11 +110,13 @@ export class Scheduler {
 /** Makes an async job yield after a fixed amount of work, in any unit (partitions, bytes). */
 export class WorkBudget {
   #spent = 0
+  private readonly unitsPerSlice: number
+  private readonly loop: EventLoop
 
-  constructor(
-    private readonly unitsPerSlice: number,
-    private readonly loop: EventLoop = nodeEventLoop,
-  ) {}
+  constructor(unitsPerSlice: number, loop: EventLoop = nodeEventLoop) {
+    this.unitsPerSlice = unitsPerSlice
+    this.loop = loop
+  }
 
   /** The units that use up the current slice. */
   get remaining(): number {

@@ -1,4 +1,4 @@
-import type { Clock, Timer } from './clock.js'
+import type { Clock, Timer } from './clock.ts'
 
 interface Entry {
   dueMs: number
@@ -18,8 +18,10 @@ export class VirtualClock implements Clock {
   #lastOrder = 0
   /** A binary min-heap ordered by due time. */
   readonly #heap: Entry[] = []
+  readonly startMs: number
 
-  constructor(readonly startMs: number) {
+  constructor(startMs: number) {
+    this.startMs = startMs
     this.#nowMs = startMs
   }
 

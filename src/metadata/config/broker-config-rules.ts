@@ -1,7 +1,7 @@
-import type { brokerConfigs } from './broker-configs.js'
-import type { Config } from './config.js'
-import { ConfigException } from './config-exception.js'
-import type { Listener } from './listeners.js'
+import type { brokerConfigs } from './broker-configs.ts'
+import type { Config } from './config.ts'
+import { ConfigException } from './config-exception.ts'
+import type { Listener } from './listeners.ts'
 
 /** The parts of `BrokerConfig` that the rules read. */
 interface ValidatedConfig extends Pick<Config<typeof brokerConfigs>, 'get' | 'text'> {

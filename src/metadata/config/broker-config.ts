@@ -1,19 +1,19 @@
-import { ALL_DIRECTORIES, validateBrokerConfig } from './broker-config-rules.js'
-import { brokerConfigs, samsaConfigs } from './broker-configs.js'
-import { Config } from './config.js'
-import { ConfigException } from './config-exception.js'
-import { withDefaultsOfRules } from './confluent-cloud-defaults.js'
+import { ALL_DIRECTORIES, validateBrokerConfig } from './broker-config-rules.ts'
+import { brokerConfigs, samsaConfigs } from './broker-configs.ts'
+import { Config } from './config.ts'
+import { ConfigException } from './config-exception.ts'
+import { withDefaultsOfRules } from './confluent-cloud-defaults.ts'
 import {
   type Listener,
   parseListeners,
   parseProtocolMap,
   parseSecurityProtocol,
   type SecurityProtocolName,
-} from './listeners.js'
-import { type OldRelease, oldRelease } from './release-configs.js'
-import { schemaValidationConfigs } from './schema-validation.js'
-import { topicConfigs } from './topic-configs.js'
-import { unknownNames } from './unknown-names.js'
+} from './listeners.ts'
+import { type OldRelease, oldRelease } from './release-configs.ts'
+import { schemaValidationConfigs } from './schema-validation.ts'
+import { topicConfigs } from './topic-configs.ts'
+import { unknownNames } from './unknown-names.ts'
 
 /** Addresses that bind all interfaces. */
 export const WILDCARDS: readonly (string | null)[] = ['0.0.0.0', '::']

@@ -1,11 +1,11 @@
-import { coordinatorConfigs } from './broker/coordinator.js'
-import { logConfigs } from './broker/log.js'
-import { networkConfigs } from './broker/network.js'
-import { quorumConfigs } from './broker/quorum.js'
-import { remoteStorageConfigs } from './broker/remote-storage.js'
-import { samsaSecurityConfigs, securityConfigs } from './broker/security.js'
-import { bool, int, LONG_MAX, list, long, string } from './config-def.js'
-import { atLeast, kafkaRelease } from './validators.js'
+import { coordinatorConfigs } from './broker/coordinator.ts'
+import { logConfigs } from './broker/log.ts'
+import { networkConfigs } from './broker/network.ts'
+import { quorumConfigs } from './broker/quorum.ts'
+import { remoteStorageConfigs } from './broker/remote-storage.ts'
+import { samsaSecurityConfigs, securityConfigs } from './broker/security.ts'
+import { bool, int, LONG_MAX, list, long, string } from './config-def.ts'
+import { atLeast, kafkaRelease } from './validators.ts'
 
 // With a null prototype, V8 starts with a hash table instead of creating a hidden class for each of several
 // hundred keys.

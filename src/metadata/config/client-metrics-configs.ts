@@ -1,5 +1,5 @@
-import { int, list } from './config-def.js'
-import { listOf } from './validators.js'
+import { int, list } from './config-def.ts'
+import { listOf } from './validators.ts'
 
 /** Settings of a client metrics subscription (KIP-714). */
 export const clientMetricsConfigs = {

@@ -1,8 +1,8 @@
-import { namedPathType, readNamedFile } from '../../env/disk/host-files.js'
-import { basename, isAbsolute, join, normalize, sep } from '../../env/disk/host-paths.js'
-import { parseProperties } from '../../protocol/java/properties.js'
-import { textOf } from '../../util/text.js'
-import { ConfigException } from './config-exception.js'
+import { namedPathType, readNamedFile } from '../../env/disk/host-files.ts'
+import { basename, isAbsolute, join, normalize, sep } from '../../env/disk/host-paths.ts'
+import { parseProperties } from '../../protocol/java/properties.ts'
+import { textOf } from '../../util/text.ts'
+import { ConfigException } from './config-exception.ts'
 
 const PROVIDERS = 'config.providers'
 const PACKAGE = 'org.apache.kafka.common.config.provider'

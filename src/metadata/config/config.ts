@@ -1,5 +1,5 @@
-import type { ConfigTable, ConfigValue, ParsedValue, ValueOf } from './config-def.js'
-import { formatValue, parseKey } from './parse.js'
+import type { ConfigTable, ConfigValue, ParsedValue, ValueOf } from './config-def.ts'
+import { formatValue, parseKey } from './parse.ts'
 
 /** Converts a LONG to a number, clamped to ±(2^53 - 1). */
 function toConfigValue(value: ParsedValue): ConfigValue {
@@ -14,12 +14,11 @@ export class Config<T extends ConfigTable> {
   readonly originals: ReadonlyMap<string, string>
   /** The parsed explicit values, and the defaults that have been read so far. */
   readonly #parsed = new Map<string, ParsedValue>()
+  readonly table: T
 
   /** @throws ConfigException for the first invalid or missing value */
-  constructor(
-    readonly table: T,
-    originals: ReadonlyMap<string, string>,
-  ) {
+  constructor(table: T, originals: ReadonlyMap<string, string>) {
+    this.table = table
     this.originals = originals
     for (const name of Object.keys(table)) {
       if (originals.has(name) || table[name]!.defaultValue === undefined) {

@@ -1,4 +1,4 @@
-import { type ConfigTable, LONG_MAX } from './config-def.js'
+import { type ConfigTable, LONG_MAX } from './config-def.ts'
 
 /** The value of `samsa.topic.rules` that selects the bundled rules. */
 export const CONFLUENT_CLOUD = 'confluent-cloud'

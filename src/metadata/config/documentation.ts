@@ -1,9 +1,9 @@
-import { brokerConfigs } from './broker-configs.js'
-import { clientMetricsConfigs } from './client-metrics-configs.js'
-import type { ConfigTable } from './config-def.js'
-import { groupConfigs } from './group-configs.js'
-import { ConfigResourceType } from './resource.js'
-import { topicConfigs } from './topic-configs.js'
+import { brokerConfigs } from './broker-configs.ts'
+import { clientMetricsConfigs } from './client-metrics-configs.ts'
+import type { ConfigTable } from './config-def.ts'
+import { groupConfigs } from './group-configs.ts'
+import { ConfigResourceType } from './resource.ts'
+import { topicConfigs } from './topic-configs.ts'
 
 const TABLES: Readonly<Record<number, ConfigTable>> = {
   [ConfigResourceType.BROKER]: brokerConfigs,

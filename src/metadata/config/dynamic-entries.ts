@@ -1,12 +1,12 @@
 // The rules for one dynamic broker config. A broker applies them to a client's request. The controller listener accepts
 // any entry, so every reader of the metadata applies them again (Kafka's `DynamicBrokerConfig.fromPersistentProps`).
 
-import { brokerConfigs, brokerQuotaConfigs } from './broker-configs.js'
-import type { ConfigTable } from './config-def.js'
-import { ConfigException } from './config-exception.js'
-import { parseKey } from './parse.js'
-import { withoutListenerPrefix } from './synonyms.js'
-import { isPerBroker, isReadOnly, needsListenerPrefix } from './update-mode.js'
+import { brokerConfigs, brokerQuotaConfigs } from './broker-configs.ts'
+import type { ConfigTable } from './config-def.ts'
+import { ConfigException } from './config-exception.ts'
+import { parseKey } from './parse.ts'
+import { withoutListenerPrefix } from './synonyms.ts'
+import { isPerBroker, isReadOnly, needsListenerPrefix } from './update-mode.ts'
 
 /** Read-only settings of Kafka 4.4, which samsa 0.2.0 and earlier accepted from clients as unknown names. */
 const ONCE_ACCEPTED: ReadonlySet<string> = new Set([

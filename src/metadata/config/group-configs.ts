@@ -1,5 +1,5 @@
-import { bool, int, list, long, string } from './config-def.js'
-import { atLeast, listOf, oneOf, shareAutoOffsetReset } from './validators.js'
+import { bool, int, list, long, string } from './config-def.ts'
+import { atLeast, listOf, oneOf, shareAutoOffsetReset } from './validators.ts'
 
 /** The only task assignor of streams groups. */
 export const STREAMS_ASSIGNOR = 'sticky'

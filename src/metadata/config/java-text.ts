@@ -1,4 +1,4 @@
-import type { ParsedValue } from './config-def.js'
+import type { ParsedValue } from './config-def.ts'
 
 /** Formats like Java's `Double.toString`: always with a fraction, and with an exponent outside 1e-3..1e7. */
 export function javaDouble(value: number): string {

@@ -1,6 +1,6 @@
-import type { brokerConfigs } from './broker-configs.js'
-import { Config } from './config.js'
-import type { Listener } from './listeners.js'
+import type { brokerConfigs } from './broker-configs.ts'
+import { Config } from './config.ts'
+import type { Listener } from './listeners.ts'
 
 /** The broker settings with one listener's overrides applied. */
 export type ListenerConfig = Config<typeof brokerConfigs>

@@ -1,4 +1,4 @@
-import { ConfigException } from './config-exception.js'
+import { ConfigException } from './config-exception.ts'
 
 /** `org.apache.kafka.common.security.auth.SecurityProtocol`. */
 export const SecurityProtocol = { PLAINTEXT: 0, SSL: 1, SASL_PLAINTEXT: 2, SASL_SSL: 3 } as const

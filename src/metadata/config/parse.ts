@@ -1,6 +1,6 @@
-import type { ConfigKey, ConfigType, ParsedValue } from './config-def.js'
-import { ConfigException, invalidValue } from './config-exception.js'
-import { doubleText, javaTrim } from './java-text.js'
+import type { ConfigKey, ConfigType, ParsedValue } from './config-def.ts'
+import { ConfigException, invalidValue } from './config-exception.ts'
+import { doubleText, javaTrim } from './java-text.ts'
 
 const INTEGER_BITS = { SHORT: 16n, INT: 32n, LONG: 64n } as const
 

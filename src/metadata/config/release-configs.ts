@@ -1,5 +1,5 @@
-import { type MetadataVersion, versionOfText } from '../metadata-versions.js'
-import { brokerConfigs } from './broker-configs.js'
+import { type MetadataVersion, versionOfText } from '../metadata-versions.ts'
+import { brokerConfigs } from './broker-configs.ts'
 import {
   bool,
   type ConfigKey,
@@ -8,10 +8,10 @@ import {
   long,
   string,
   type Validator,
-} from './config-def.js'
-import { invalidValue } from './config-exception.js'
-import { topicConfigs } from './topic-configs.js'
-import { atLeast } from './validators.js'
+} from './config-def.ts'
+import { invalidValue } from './config-exception.ts'
+import { topicConfigs } from './topic-configs.ts'
+import { atLeast } from './validators.ts'
 
 export const RELEASE_SETTING = 'samsa.kafka.release'
 

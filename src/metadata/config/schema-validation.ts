@@ -1,5 +1,5 @@
-import { bool, string } from './config-def.js'
-import { oneOf } from './validators.js'
+import { bool, string } from './config-def.ts'
+import { oneOf } from './validators.ts'
 
 export const VALIDATION_SETTING = 'samsa.schema.validation.enable'
 

@@ -1,7 +1,7 @@
-import type { BrokerConfigName } from './broker-configs.js'
-import type { ConfigKey } from './config-def.js'
-import { groupConfigs } from './group-configs.js'
-import { topicConfigs } from './topic-configs.js'
+import type { BrokerConfigName } from './broker-configs.ts'
+import type { ConfigKey } from './config-def.ts'
+import { groupConfigs } from './group-configs.ts'
+import { topicConfigs } from './topic-configs.ts'
 
 export type TopicConfigName = keyof typeof topicConfigs
 export type GroupConfigName = keyof typeof groupConfigs

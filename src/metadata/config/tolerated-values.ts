@@ -2,17 +2,17 @@
 // can contain. A client cannot set one. From any other source, it applies and causes a warning.
 // Each function returns Kafka's error messages.
 
-import type { BrokerConfig } from './broker-config.js'
-import { SAME_AS_RETENTION } from './broker-config-rules.js'
-import { type ConfigTable, LONG_MAX } from './config-def.js'
-import { invalidValue } from './config-exception.js'
-import { javaSplit, javaTrim } from './java-text.js'
-import { parseType } from './parse.js'
-import { ConfigResourceType } from './resource.js'
-import { withoutListenerPrefix } from './synonyms.js'
-import { topicConfigs } from './topic-configs.js'
-import { isReadOnly } from './update-mode.js'
-import { invalidOffsetReset, offsetResetDurationMs } from './validators.js'
+import type { BrokerConfig } from './broker-config.ts'
+import { SAME_AS_RETENTION } from './broker-config-rules.ts'
+import { type ConfigTable, LONG_MAX } from './config-def.ts'
+import { invalidValue } from './config-exception.ts'
+import { javaSplit, javaTrim } from './java-text.ts'
+import { parseType } from './parse.ts'
+import { ConfigResourceType } from './resource.ts'
+import { withoutListenerPrefix } from './synonyms.ts'
+import { topicConfigs } from './topic-configs.ts'
+import { isReadOnly } from './update-mode.ts'
+import { invalidOffsetReset, offsetResetDurationMs } from './validators.ts'
 
 type Settings = ReadonlyMap<string, string>
 

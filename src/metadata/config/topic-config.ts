@@ -1,16 +1,16 @@
-import type { LogConfig } from '../../storage/log/log-config.js'
-import type { BrokerConfig } from './broker-config.js'
-import { Config } from './config.js'
+import type { LogConfig } from '../../storage/log/log-config.ts'
+import type { BrokerConfig } from './broker-config.ts'
+import { Config } from './config.ts'
 
 /** A topic's effective configuration: its overrides on top of the broker defaults. */
 export class TopicConfig extends Config<BrokerConfig['topicTable']> {
+  /** The values set on the topic itself. */
+  readonly overrides: ReadonlyMap<string, string>
+
   /** @throws ConfigException for an invalid value */
-  constructor(
-    broker: BrokerConfig,
-    /** The values set on the topic itself. */
-    readonly overrides: ReadonlyMap<string, string>,
-  ) {
+  constructor(broker: BrokerConfig, overrides: ReadonlyMap<string, string>) {
     super(broker.topicTable, new Map([...brokerDefaults(broker), ...overrides]))
+    this.overrides = overrides
   }
 
   get logConfig(): LogConfig {

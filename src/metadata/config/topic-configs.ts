@@ -1,5 +1,5 @@
-import { bool, double, int, LONG_MAX, list, long, string } from './config-def.js'
-import { MIN_SEGMENT_BYTES } from './stored-configs.js'
+import { bool, double, int, LONG_MAX, list, long, string } from './config-def.ts'
+import { MIN_SEGMENT_BYTES } from './stored-configs.ts'
 import {
   atLeast,
   between,
@@ -8,7 +8,7 @@ import {
   listOf,
   oneOf,
   throttledReplicas,
-} from './validators.js'
+} from './validators.ts'
 
 /** Topic settings in the order of Kafka's `LogConfig`, which determines the order in DescribeConfigs. */
 export const topicConfigs = {

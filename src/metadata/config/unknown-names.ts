@@ -1,7 +1,7 @@
-import { authorizerConfigs, brokerConfigs, samsaConfigs } from './broker-configs.js'
-import { isProviderSetting } from './config-providers.js'
-import { nearestName } from './nearest-name.js'
-import { type TopicConfigName, topicConfigSynonyms, withoutListenerPrefix } from './synonyms.js'
+import { authorizerConfigs, brokerConfigs, samsaConfigs } from './broker-configs.ts'
+import { isProviderSetting } from './config-providers.ts'
+import { nearestName } from './nearest-name.ts'
+import { type TopicConfigName, topicConfigSynonyms, withoutListenerPrefix } from './synonyms.ts'
 
 const TABLES: readonly object[] = [brokerConfigs, authorizerConfigs, samsaConfigs]
 

@@ -1,6 +1,6 @@
-import { brokerConfigs, brokerQuotaConfigs } from './broker-configs.js'
-import type { ConfigTable, UpdateMode } from './config-def.js'
-import { withoutListenerPrefix } from './synonyms.js'
+import { brokerConfigs, brokerQuotaConfigs } from './broker-configs.ts'
+import type { ConfigTable, UpdateMode } from './config-def.ts'
+import { withoutListenerPrefix } from './synonyms.ts'
 
 const updateMode = (name: string, table: ConfigTable = brokerConfigs): UpdateMode | undefined =>
   (table[name] ?? (brokerQuotaConfigs as ConfigTable)[name])?.update

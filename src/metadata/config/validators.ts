@@ -1,7 +1,7 @@
-import { parseDurationMs } from '../../protocol/java/duration.js'
-import type { ParsedValue, Validator } from './config-def.js'
-import { ConfigException, invalidValue } from './config-exception.js'
-import { javaDouble, toJavaText } from './java-text.js'
+import { parseDurationMs } from '../../protocol/java/duration.ts'
+import type { ParsedValue, Validator } from './config-def.ts'
+import { ConfigException, invalidValue } from './config-exception.ts'
+import { javaDouble, toJavaText } from './java-text.ts'
 
 function invalid(name: string, value: ParsedValue, reason: string): ConfigException {
   return invalidValue(name, toJavaText(value), reason)

@@ -1,9 +1,9 @@
-import { compileRead } from './compile-read.js'
-import { compileWrite } from './compile-write.js'
-import { type Codec, hasVersion, type Message } from './message.js'
-import { DecodeError, Reader } from './reader.js'
-import { includes } from './versions.js'
-import { EncodeError, Writer } from './writer.js'
+import { compileRead } from './compile-read.ts'
+import { compileWrite } from './compile-write.ts'
+import { type Codec, hasVersion, type Message } from './message.ts'
+import { DecodeError, Reader } from './reader.ts'
+import { includes } from './versions.ts'
+import { EncodeError, Writer } from './writer.ts'
 
 /** A decoded message and its end offset in the buffer. */
 export interface Decoded<Value> {

@@ -1,7 +1,7 @@
-import type { Fields, WireType } from './field.js'
-import { elementPlan, type FieldPlan, minBytes, planStruct, type StructPlan } from './plan.js'
-import type { Reader } from './reader.js'
-import { literal, Source, sizedMethod } from './source.js'
+import type { Fields, WireType } from './field.ts'
+import { elementPlan, type FieldPlan, minBytes, planStruct, type StructPlan } from './plan.ts'
+import type { Reader } from './reader.ts'
+import { literal, Source, sizedMethod } from './source.ts'
 
 /** Generates the function that reads one version of a struct. */
 export function compileRead<T>(
@@ -15,11 +15,13 @@ export function compileRead<T>(
 
 class ReadGenerator {
   readonly source = new Source()
+  private readonly version: number
+  private readonly flexible: boolean
 
-  constructor(
-    private readonly version: number,
-    private readonly flexible: boolean,
-  ) {}
+  constructor(version: number, flexible: boolean) {
+    this.version = version
+    this.flexible = flexible
+  }
 
   /** Generates the function that reads a struct, and returns its name. */
   struct(fields: Fields): string {

@@ -1,7 +1,7 @@
-import type { Fields, UnknownTag, WireType } from './field.js'
-import { elementPlan, type FieldPlan, planStruct, type StructPlan } from './plan.js'
-import { literal, Source, sizedMethod } from './source.js'
-import { EncodeError, type Writer } from './writer.js'
+import type { Fields, UnknownTag, WireType } from './field.ts'
+import { elementPlan, type FieldPlan, planStruct, type StructPlan } from './plan.ts'
+import { literal, Source, sizedMethod } from './source.ts'
+import { EncodeError, type Writer } from './writer.ts'
 
 /** Generates the function that writes one version of a struct. */
 export function compileWrite<I>(
@@ -16,11 +16,13 @@ export function compileWrite<I>(
 
 class WriteGenerator {
   readonly source = new Source()
+  private readonly version: number
+  private readonly flexible: boolean
 
-  constructor(
-    private readonly version: number,
-    private readonly flexible: boolean,
-  ) {}
+  constructor(version: number, flexible: boolean) {
+    this.version = version
+    this.flexible = flexible
+  }
 
   /** Generates the function that writes a struct, and returns its name. */
   struct(name: string, fields: Fields): string {

@@ -4,8 +4,8 @@ import {
   parseVersions,
   type Versions,
   type VersionText,
-} from './versions.js'
-import type { RecordsInput } from './writer.js'
+} from './versions.ts'
+import type { RecordsInput } from './writer.ts'
 
 /** The all-zero id, which Kafka uses for "none". */
 export const ZERO_UUID = 'AAAAAAAAAAAAAAAAAAAAAA'
@@ -83,11 +83,13 @@ export class Field<Value, Input, Optional extends boolean> {
   declare readonly $value: Value
   declare readonly $input: Input
   declare readonly $optional: Optional
+  readonly type: WireType
+  readonly modifiers: Modifiers
 
-  constructor(
-    readonly type: WireType,
-    readonly modifiers: Modifiers = PLAIN,
-  ) {}
+  constructor(type: WireType, modifiers: Modifiers = PLAIN) {
+    this.type = type
+    this.modifiers = modifiers
+  }
 
   /** Restricts the field to these versions (default: all). */
   in(versions: VersionText): Field<Value, Input, true> {

@@ -1,13 +1,13 @@
-import { ApiKey } from '../api-keys.js'
-import { type Api, apis } from '../apis.js'
-import { readInt16 } from '../big-endian.js'
-import { ErrorCode } from '../errors.js'
-import { decode, writeMessage } from './codec.js'
-import { int16, int32, string } from './field.js'
-import { type AnyMessage, data, type Infer, type Input, type Message } from './message.js'
-import { DecodeError } from './reader.js'
-import { includes } from './versions.js'
-import { Writer } from './writer.js'
+import { ApiKey } from '../api-keys.ts'
+import { type Api, apis } from '../apis.ts'
+import { readInt16 } from '../big-endian.ts'
+import { ErrorCode } from '../errors.ts'
+import { decode, writeMessage } from './codec.ts'
+import { int16, int32, string } from './field.ts'
+import { type AnyMessage, data, type Infer, type Input, type Message } from './message.ts'
+import { DecodeError } from './reader.ts'
+import { includes } from './versions.ts'
+import { Writer } from './writer.ts'
 
 export const RequestHeader = data('RequestHeader', '1-2', '2+', () => ({
   requestApiKey: int16,

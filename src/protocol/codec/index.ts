@@ -6,7 +6,7 @@ export {
   encodedSize,
   encodeToBuffer,
   writeMessage,
-} from './codec.js'
+} from './codec.ts'
 export {
   array,
   bigint,
@@ -33,7 +33,7 @@ export {
   uint32,
   uuid,
   ZERO_UUID,
-} from './field.js'
+} from './field.ts'
 export {
   type AnyMessage,
   type Codec,
@@ -45,7 +45,7 @@ export {
   record,
   request,
   response,
-} from './message.js'
-export { DecodeError, MAX_ELEMENTS, Reader } from './reader.js'
-export { includes, NO_VERSIONS, type Versions } from './versions.js'
-export { EncodeError, Writer } from './writer.js'
+} from './message.ts'
+export { DecodeError, MAX_ELEMENTS, Reader } from './reader.ts'
+export { includes, NO_VERSIONS, type Versions } from './versions.ts'
+export { EncodeError, Writer } from './writer.ts'

@@ -1,15 +1,15 @@
-import { ApiKey, type ApiName } from '../api-keys.js'
-import { once } from '../once.js'
-import type { Fields, StructInput, StructValue } from './field.js'
-import type { Reader } from './reader.js'
+import { ApiKey, type ApiName } from '../api-keys.ts'
+import { once } from '../once.ts'
+import type { Fields, StructInput, StructValue } from './field.ts'
+import type { Reader } from './reader.ts'
 import {
   includes,
   NO_VERSIONS,
   parseVersions,
   type Versions,
   type VersionText,
-} from './versions.js'
-import type { Writer } from './writer.js'
+} from './versions.ts'
+import type { Writer } from './writer.ts'
 
 export type MessageKind = 'request' | 'response' | 'record' | 'data'
 

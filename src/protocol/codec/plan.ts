@@ -4,8 +4,8 @@ import {
   type PrimitiveKind,
   type WireType,
   ZERO_UUID,
-} from './field.js'
-import { ALL_VERSIONS, includes } from './versions.js'
+} from './field.ts'
+import { ALL_VERSIONS, includes } from './versions.ts'
 
 /** How one version of a message encodes a field. */
 export interface FieldPlan {

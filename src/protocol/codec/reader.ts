@@ -1,6 +1,6 @@
-import { counted } from '../../util/format.js'
-import { readBigInt64 } from '../big-endian.js'
-import { type UnknownTag, ZERO_UUID } from './field.js'
+import { counted } from '../../util/format.ts'
+import { readBigInt64 } from '../big-endian.ts'
+import { type UnknownTag, ZERO_UUID } from './field.ts'
 
 /** Thrown for bytes that are not a valid encoding of the message. */
 export class DecodeError extends Error {
@@ -16,13 +16,12 @@ export class DecodeError extends Error {
 
 /** Thrown when the buffer ends before the message does. */
 export class EndOfBytesError extends DecodeError {
-  constructor(
-    message: string,
-    offset: number,
-    /** The minimum number of missing bytes. */
-    readonly shortBy: number,
-  ) {
+  /** The minimum number of missing bytes. */
+  readonly shortBy: number
+
+  constructor(message: string, offset: number, shortBy: number) {
     super(message, offset)
+    this.shortBy = shortBy
   }
 }
 
@@ -43,13 +42,18 @@ export const MAX_ELEMENTS = 1 << 20
  * {@link DecodeError}. The `field` argument names the field in error messages.
  */
 export class Reader {
-  constructor(
-    readonly buffer: Buffer,
-    public position = 0,
-    private elementsLeft = MAX_ELEMENTS,
-    /** The number of bytes after the buffer that were not captured. */
-    readonly missing = 0,
-  ) {}
+  readonly buffer: Buffer
+  position
+  private elementsLeft
+  /** The number of bytes after the buffer that were not captured. */
+  readonly missing
+
+  constructor(buffer: Buffer, position = 0, elementsLeft = MAX_ELEMENTS, missing = 0) {
+    this.buffer = buffer
+    this.position = position
+    this.elementsLeft = elementsLeft
+    this.missing = missing
+  }
 
   get remaining(): number {
     return this.buffer.length - this.position

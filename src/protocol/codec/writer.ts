@@ -1,8 +1,8 @@
-import type { Chunk } from '../../env/disk/disk.js'
-import { isBytes } from '../../util/realms.js'
-import { writeBigInt64, writeInt32 } from '../big-endian.js'
-import { RecordRegion } from '../records/record-region.js'
-import { putUuid } from './uuid.js'
+import type { Chunk } from '../../env/disk/disk.ts'
+import { isBytes } from '../../util/realms.ts'
+import { writeBigInt64, writeInt32 } from '../big-endian.ts'
+import { RecordRegion } from '../records/record-region.ts'
+import { putUuid } from './uuid.ts'
 
 /** The value of a records field. Only {@link Writer.frameWithRegions} can return a region. */
 export type RecordsInput = Buffer | readonly Buffer[] | RecordRegion

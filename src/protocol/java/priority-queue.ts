@@ -5,8 +5,11 @@
 export class PriorityQueue<Item> {
   /** A binary heap: the parent of the item at `n` is at `(n - 1) / 2`. */
   readonly #heap: Item[] = []
+  private readonly compare: (a: Item, b: Item) => number
 
-  constructor(private readonly compare: (a: Item, b: Item) => number) {}
+  constructor(compare: (a: Item, b: Item) => number) {
+    this.compare = compare
+  }
 
   get size(): number {
     return this.#heap.length

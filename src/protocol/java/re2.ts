@@ -1,5 +1,5 @@
 import type { RE2JS } from 're2js'
-import { runtimeRequire } from '../../env/process/runtime-require.js'
+import { runtimeRequire } from '../../env/process/runtime-require.ts'
 
 /**
  * Compiles a regular expression in RE2 syntax, which matches in linear time whatever a client sends.

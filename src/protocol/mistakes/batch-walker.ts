@@ -1,10 +1,10 @@
-import { COMPRESSION_MASK, HEADER_SIZE, LOG_OVERHEAD, MAGIC_V2 } from '../records/batch.js'
-import { decompress } from '../records/compression.js'
-import { crc32c } from '../records/crc32c.js'
-import { crc32 } from '../records/legacy/message.js'
-import { TooLargeError } from '../records/record-error.js'
-import { MAX_ANALYZED_BYTES } from './mistake.js'
-import { integerBytes, Trial, uvarintBytes } from './trial.js'
+import { COMPRESSION_MASK, HEADER_SIZE, LOG_OVERHEAD, MAGIC_V2 } from '../records/batch.ts'
+import { decompress } from '../records/compression.ts'
+import { crc32c } from '../records/crc32c.ts'
+import { crc32 } from '../records/legacy/message.ts'
+import { TooLargeError } from '../records/record-error.ts'
+import { MAX_ANALYZED_BYTES } from './mistake.ts'
+import { integerBytes, Trial, uvarintBytes } from './trial.ts'
 
 const MAGIC_AT = 16
 const USED_ATTRIBUTE_BITS = 7

@@ -1,8 +1,8 @@
-import { ApiKey } from '../api-keys.js'
-import { apis } from '../apis.js'
-import { type Fields, structFields } from '../codec/field.js'
-import { type AnyMessage, hasVersion } from '../codec/message.js'
-import { diagnosisOf, type FrameDiagnosis, MISTAKES } from './mistake.js'
+import { ApiKey } from '../api-keys.ts'
+import { apis } from '../apis.ts'
+import { type Fields, structFields } from '../codec/field.ts'
+import { type AnyMessage, hasVersion } from '../codec/message.ts'
+import { diagnosisOf, type FrameDiagnosis, MISTAKES } from './mistake.ts'
 
 /** Longer tokens are recognized only by the preceding SaslHandshake. */
 const MAX_TOKEN_BYTES = 4096

@@ -1,12 +1,12 @@
-import { ApiKey } from '../api-keys.js'
-import { apis } from '../apis.js'
-import { SIZE_BYTES } from '../big-endian.js'
-import { isLibrdkafkaPadding, responseVersion } from '../codec/headers.js'
-import { type AnyMessage, hasVersion } from '../codec/message.js'
-import { DecodeError, EndOfBytesError } from '../codec/reader.js'
-import { walkBatches } from './batch-walker.js'
-import { looksLikeToken, mayHoldCredentials, withoutLengths } from './credentials.js'
-import { FrameWalker, type ResponseTo } from './frame-walker.js'
+import { ApiKey } from '../api-keys.ts'
+import { apis } from '../apis.ts'
+import { SIZE_BYTES } from '../big-endian.ts'
+import { isLibrdkafkaPadding, responseVersion } from '../codec/headers.ts'
+import { type AnyMessage, hasVersion } from '../codec/message.ts'
+import { DecodeError, EndOfBytesError } from '../codec/reader.ts'
+import { walkBatches } from './batch-walker.ts'
+import { looksLikeToken, mayHoldCredentials, withoutLengths } from './credentials.ts'
+import { FrameWalker, type ResponseTo } from './frame-walker.ts'
 import {
   diagnosisOf,
   type FrameDiagnosis,
@@ -14,8 +14,8 @@ import {
   MISTAKES,
   type Mistake,
   type MistakeKind,
-} from './mistake.js'
-import { type Correction, EVERYWHERE, integerBytes, Trial } from './trial.js'
+} from './mistake.ts'
+import { type Correction, EVERYWHERE, integerBytes, Trial } from './trial.ts'
 
 export interface DiagnoseOptions {
   /** Undefined for a request. */

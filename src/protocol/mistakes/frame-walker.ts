@@ -1,13 +1,13 @@
-import { ApiKey, type ApiName } from '../api-keys.js'
-import { apis } from '../apis.js'
-import type { Fields } from '../codec/field.js'
-import { requestHeaderVersion, responseHeaderVersion } from '../codec/headers.js'
-import { type AnyMessage, hasVersion } from '../codec/message.js'
-import { elementPlan, type FieldPlan, minBytes, planStruct } from '../codec/plan.js'
-import { includes } from '../codec/versions.js'
-import { ErrorCode, errorName } from '../errors.js'
-import { walkBatches } from './batch-walker.js'
-import { integerBytes, type Trial, uvarintBytes } from './trial.js'
+import { ApiKey, type ApiName } from '../api-keys.ts'
+import { apis } from '../apis.ts'
+import type { Fields } from '../codec/field.ts'
+import { requestHeaderVersion, responseHeaderVersion } from '../codec/headers.ts'
+import { type AnyMessage, hasVersion } from '../codec/message.ts'
+import { elementPlan, type FieldPlan, minBytes, planStruct } from '../codec/plan.ts'
+import { includes } from '../codec/versions.ts'
+import { ErrorCode, errorName } from '../errors.ts'
+import { walkBatches } from './batch-walker.ts'
+import { integerBytes, type Trial, uvarintBytes } from './trial.ts'
 
 /** The request that a response belongs to. */
 export interface ResponseTo {
@@ -31,8 +31,11 @@ export class FrameWalker {
   #records: { readonly start: number; readonly end: number }[] = []
   /** By version. Hypotheses identify a field by its plan, so all trials share them. */
   readonly #plans = new Map<Fields, (readonly FieldPlan[])[]>()
+  private readonly responseTo: ResponseTo | undefined
 
-  constructor(private readonly responseTo: ResponseTo | undefined) {}
+  constructor(responseTo: ResponseTo | undefined) {
+    this.responseTo = responseTo
+  }
 
   /**
    * Reads the header and the body, and then the record batches if no bytes are left over.

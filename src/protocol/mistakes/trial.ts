@@ -1,5 +1,5 @@
-import { Reader } from '../codec/reader.js'
-import type { MistakeKind } from './mistake.js'
+import { Reader } from '../codec/reader.ts'
+import type { MistakeKind } from './mistake.ts'
 
 /**
  * An assumed mistake and its extent: one place (by its number), one field of the schema (by its plan), a
@@ -36,13 +36,11 @@ export class Trial extends Reader {
   #place = 0
   #places: Hypothesis[] = []
   readonly #scopes = new Map<MistakeKind, Set<Hypothesis['scope']>>()
+  readonly hypothesis: Hypothesis | undefined
 
-  constructor(
-    bytes: Buffer,
-    readonly hypothesis?: Hypothesis,
-    missing = 0,
-  ) {
+  constructor(bytes: Buffer, hypothesis?: Hypothesis, missing = 0) {
     super(bytes, 0, undefined, missing)
+    this.hypothesis = hypothesis
   }
 
   /** The hypotheses that change how the bytes so far are read, widest first. */

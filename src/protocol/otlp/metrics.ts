@@ -1,4 +1,4 @@
-import { type ProtobufField, protobufFields } from './protobuf.js'
+import { type ProtobufField, protobufFields } from './protobuf.ts'
 
 /** One data point of a metric. */
 export interface OtlpPoint {

@@ -1,5 +1,5 @@
-import { readInt8, readInt16, readInt32, readInt64, writeInt32, writeInt64 } from '../big-endian.js'
-import { crc32c } from './crc32c.js'
+import { readInt8, readInt16, readInt32, readInt64, writeInt32, writeInt64 } from '../big-endian.ts'
+import { crc32c } from './crc32c.ts'
 
 /**
  * Accessors for a v2 record batch (KIP-98). Each takes a buffer and the position of the batch's

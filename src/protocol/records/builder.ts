@@ -9,9 +9,9 @@ import {
   NO_TIMESTAMP,
   TimestampType,
   writeHeader,
-} from './batch.js'
-import { compress } from './compression.js'
-import { sizeOfVarint, sizeOfVarlong, writeVarint, writeVarlong } from './varint.js'
+} from './batch.ts'
+import { compress } from './compression.ts'
+import { sizeOfVarint, sizeOfVarlong, writeVarint, writeVarlong } from './varint.ts'
 
 const ATTRIBUTES_SIZE = 1
 
@@ -59,7 +59,11 @@ export interface RecordList {
 }
 
 class InputList implements RecordList {
-  constructor(private readonly records: readonly RecordInput[]) {}
+  private readonly records: readonly RecordInput[]
+
+  constructor(records: readonly RecordInput[]) {
+    this.records = records
+  }
 
   get count(): number {
     return this.records.length

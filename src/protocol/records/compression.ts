@@ -1,11 +1,11 @@
-import { ErrorCode, KafkaError } from '../errors.js'
-import { CompressionType } from './batch.js'
-import type { Chunks, Codec } from './codec.js'
-import { gzip } from './gzip.js'
-import { lz4 } from './lz4.js'
-import { TooLargeError } from './record-error.js'
-import { snappy } from './snappy.js'
-import { zstd } from './zstd.js'
+import { ErrorCode, KafkaError } from '../errors.ts'
+import { CompressionType } from './batch.ts'
+import type { Chunks, Codec } from './codec.ts'
+import { gzip } from './gzip.ts'
+import { lz4 } from './lz4.ts'
+import { TooLargeError } from './record-error.ts'
+import { snappy } from './snappy.ts'
+import { zstd } from './zstd.ts'
 
 /**
  * The largest decompressed size of a batch that Produce accepts, in bytes. Most clients decompress a

@@ -1,5 +1,5 @@
-import { buildBatch } from './builder.js'
-import { corrupt } from './record-error.js'
+import { buildBatch } from './builder.ts'
+import { corrupt } from './record-error.ts'
 
 /** Kafka's `ControlRecordType`. Readers ignore unknown types. */
 export const ControlRecordType = {

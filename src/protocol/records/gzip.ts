@@ -1,14 +1,14 @@
-import { gunzipInto } from '../../env/reused-zlib.js'
-import { createGunzip, createGzip, gunzipSync, gzipSync } from '../../env/zlib.js'
-import type { Codec } from './codec.js'
-import { corrupt, TooLargeError } from './record-error.js'
+import { gunzipInto } from '../../env/reused-zlib.ts'
+import { createGunzip, createGzip, gunzipSync, gzipSync } from '../../env/zlib.ts'
+import type { Codec } from './codec.ts'
+import { corrupt, TooLargeError } from './record-error.ts'
 import {
   decompressThrough,
   exceedsMaxOutput,
   MIN_CHUNK_BYTES,
   pipeThrough,
   STREAM_CHUNK_BYTES,
-} from './zlib-stream.js'
+} from './zlib-stream.ts'
 
 /** The highest compression ratio that deflate can reach. */
 const MAX_RATIO = 1032

@@ -1,5 +1,5 @@
-import { loadAddon } from '../../env/process/native-addon.js'
-import { once } from '../once.js'
+import { loadAddon } from '../../env/process/native-addon.ts'
+import { once } from '../once.ts'
 
 /** A codec for LZ4's block format. */
 export interface Lz4BlockCodec {

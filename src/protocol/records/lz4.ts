@@ -1,6 +1,6 @@
-import { type Codec, join, rechunk, split } from './codec.js'
-import { type Lz4BlockCodec, nativeLz4, portableLz4 } from './lz4-block.js'
-import { corrupt, TooLargeError } from './record-error.js'
+import { type Codec, join, rechunk, split } from './codec.ts'
+import { type Lz4BlockCodec, nativeLz4, portableLz4 } from './lz4-block.ts'
+import { corrupt, TooLargeError } from './record-error.ts'
 
 /*
  * LZ4's frame format as Kafka's `Lz4BlockInputStream` reads it: version 1, independent blocks and no

@@ -1,9 +1,9 @@
-import { type CompressionType, HEADER_SIZE, setCompression } from './batch.js'
-import { rechunk } from './codec.js'
-import { compress } from './compression.js'
-import { recordBytes } from './record.js'
-import { ContentReader, type RecordOutline, scanRecords } from './record-scan.js'
-import { sizeOfVarint, sizeOfVarlong, writeVarint, writeVarlong } from './varint.js'
+import { type CompressionType, HEADER_SIZE, setCompression } from './batch.ts'
+import { rechunk } from './codec.ts'
+import { compress } from './compression.ts'
+import { recordBytes } from './record.ts'
+import { ContentReader, type RecordOutline, scanRecords } from './record-scan.ts'
+import { sizeOfVarint, sizeOfVarlong, writeVarint, writeVarlong } from './varint.ts'
 
 /** The fields of a record that depend on its batch. */
 export interface RecordDeltas {

@@ -1,5 +1,5 @@
-import { ErrorCode, type KafkaError } from '../errors.js'
-import { RejectionError } from '../rejection.js'
+import { ErrorCode, type KafkaError } from '../errors.ts'
+import { RejectionError } from '../rejection.ts'
 
 /** Creates the error for a batch that violates its format. */
 export function malformedBatch(code: ErrorCode, violation: string): KafkaError {
@@ -18,12 +18,15 @@ export function invalid(message: string): KafkaError {
 
 /** The decompressed size of a batch exceeds the caller's limit. */
 export class TooLargeError extends RejectionError {
-  constructor(readonly maxBytes: number) {
+  readonly maxBytes: number
+
+  constructor(maxBytes: number) {
     super(
       ErrorCode.MESSAGE_TOO_LARGE,
       { kind: 'expansion-too-large', maxBytes },
       `Records decompress to more than ${maxBytes} bytes`,
     )
+    this.maxBytes = maxBytes
     this.name = 'TooLargeError'
   }
 }

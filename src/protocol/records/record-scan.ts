@@ -1,8 +1,8 @@
-import { CompressionType, compressionType, HEADER_SIZE, recordsCount } from './batch.js'
-import { decompressStream, MAX_BUFFERED_BYTES } from './compression.js'
-import { enterRecord, leaveRecord, recordBytes } from './record.js'
-import { invalid, TooLargeError } from './record-error.js'
-import { VarintReader } from './varint.js'
+import { CompressionType, compressionType, HEADER_SIZE, recordsCount } from './batch.ts'
+import { decompressStream, MAX_BUFFERED_BYTES } from './compression.ts'
+import { enterRecord, leaveRecord, recordBytes } from './record.ts'
+import { invalid, TooLargeError } from './record-error.ts'
+import { VarintReader } from './varint.ts'
 
 /** A record without its key, value and headers. Positions refer to the batch's decompressed records. */
 export interface RecordOutline {
@@ -95,13 +95,15 @@ export class RecordCursor {
   /** The current record. The object is reused. */
   readonly record = emptyOutline(-1)
   readonly #reader: VarintReader
+  readonly content: Buffer
+  private readonly count: number
+  private readonly verifyLengths: boolean
 
   /** @param verifyLengths whether to verify each record's declared length; see {@link readOutlineUnsized} */
-  constructor(
-    readonly content: Buffer,
-    private readonly count: number,
-    private readonly verifyLengths: boolean,
-  ) {
+  constructor(content: Buffer, count: number, verifyLengths: boolean) {
+    this.content = content
+    this.count = count
+    this.verifyLengths = verifyLengths
     if (count < 0) throw invalid(`Found invalid record count ${count}`)
     this.#reader = new VarintReader(content)
     this.#reader.end = content.length

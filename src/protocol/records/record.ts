@@ -12,10 +12,10 @@ import {
   recordsCount,
   TimestampType,
   timestampType,
-} from './batch.js'
-import { DEFAULT_MAX_DECOMPRESSED_BYTES, decompress } from './compression.js'
-import { invalid } from './record-error.js'
-import { VarintReader } from './varint.js'
+} from './batch.ts'
+import { DEFAULT_MAX_DECOMPRESSED_BYTES, decompress } from './compression.ts'
+import { invalid } from './record-error.ts'
+import { VarintReader } from './varint.ts'
 
 export interface RecordHeader {
   readonly key: string

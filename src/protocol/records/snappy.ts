@@ -1,8 +1,8 @@
 import snappyjs from 'snappyjs'
-import { loadAddon } from '../../env/process/native-addon.js'
-import { once } from '../once.js'
-import { type Codec, join, rechunk, split } from './codec.js'
-import { corrupt, TooLargeError } from './record-error.js'
+import { loadAddon } from '../../env/process/native-addon.ts'
+import { once } from '../once.ts'
+import { type Codec, join, rechunk, split } from './codec.ts'
+import { corrupt, TooLargeError } from './record-error.ts'
 
 /*
  * Kafka's Java client writes snappy-java's "xerial" framing: a header, then blocks that each have a

@@ -11,9 +11,9 @@ import {
   producerEpoch,
   producerId,
   writeHeader,
-} from './batch.js'
-import { compress } from './compression.js'
-import { type RecordSpan, recordsOf } from './record.js'
+} from './batch.ts'
+import { compress } from './compression.ts'
+import { type RecordSpan, recordsOf } from './record.ts'
 
 /**
  * Returns a copy of a batch with only the records from `startOffset` to before `endOffset`. They keep their bytes, and the

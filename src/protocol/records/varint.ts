@@ -1,4 +1,4 @@
-import { invalid } from './record-error.js'
+import { invalid } from './record-error.ts'
 
 const TWO_28 = 2 ** 28
 const TWO_31 = 2 ** 31
@@ -11,8 +11,11 @@ const TWO_31 = 2 ** 31
 export class VarintReader {
   position = 0
   end = 0
+  buffer: Buffer
 
-  constructor(public buffer: Buffer) {}
+  constructor(buffer: Buffer) {
+    this.buffer = buffer
+  }
 
   /** Points the reader at `buffer`, from `position` (inclusive) to `end` (exclusive). */
   reset(buffer: Buffer, position: number, end: number): void {

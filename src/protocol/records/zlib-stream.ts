@@ -1,6 +1,6 @@
-import type { Duplex } from '../../env/zlib.js'
-import { type Chunks, rechunk } from './codec.js'
-import { corrupt } from './record-error.js'
+import type { Duplex } from '../../env/zlib.ts'
+import { type Chunks, rechunk } from './codec.ts'
+import { corrupt } from './record-error.ts'
 
 /** Chunk size for node:zlib streams. Each chunk costs a round trip to libuv's thread pool. */
 export const STREAM_CHUNK_BYTES = 256 * 1024

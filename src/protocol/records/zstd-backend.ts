@@ -1,5 +1,5 @@
-import type { Chunks } from './codec.js'
-import type { ZstdFrame } from './zstd-frame.js'
+import type { Chunks } from './codec.ts'
+import type { ZstdFrame } from './zstd-frame.ts'
 
 /** A binding of libzstd. It decodes one frame at a time, so that each frame's declared size is checked. */
 export interface ZstdBackend {

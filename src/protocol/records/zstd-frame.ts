@@ -1,4 +1,4 @@
-import { corrupt } from './record-error.js'
+import { corrupt } from './record-error.ts'
 
 /** A zstd frame (RFC 8878) and the sizes that its headers declare. */
 export interface ZstdFrame {

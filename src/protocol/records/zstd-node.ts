@@ -1,20 +1,20 @@
-import { zstdDecompressInto } from '../../env/reused-zlib.js'
+import { zstdDecompressInto } from '../../env/reused-zlib.ts'
 import {
   constants,
   createZstdCompress,
   createZstdDecompress,
   zstdCompressSync,
   zstdDecompressSync,
-} from '../../env/zlib.js'
-import { corrupt } from './record-error.js'
+} from '../../env/zlib.ts'
+import { corrupt } from './record-error.ts'
 import {
   decompressThrough,
   exceedsMaxOutput,
   MIN_CHUNK_BYTES,
   pipeThrough,
   STREAM_CHUNK_BYTES,
-} from './zlib-stream.js'
-import type { ZstdBackend } from './zstd-backend.js'
+} from './zlib-stream.ts'
+import type { ZstdBackend } from './zstd-backend.ts'
 
 /** Used to size the output buffer for a frame that does not declare its content size. */
 const TYPICAL_RATIO = 6

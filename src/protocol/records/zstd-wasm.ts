@@ -1,11 +1,11 @@
-import { readNamedFile } from '../../env/disk/host-files.js'
-import { dirname, join } from '../../env/disk/host-paths.js'
-import { runtimeRequire } from '../../env/process/runtime-require.js'
-import { inflateRawSync } from '../../env/zlib.js'
-import { once } from '../once.js'
-import { rechunk } from './codec.js'
-import { corrupt } from './record-error.js'
-import type { ZstdBackend } from './zstd-backend.js'
+import { readNamedFile } from '../../env/disk/host-files.ts'
+import { dirname, join } from '../../env/disk/host-paths.ts'
+import { runtimeRequire } from '../../env/process/runtime-require.ts'
+import { inflateRawSync } from '../../env/zlib.ts'
+import { once } from '../once.ts'
+import { rechunk } from './codec.ts'
+import { corrupt } from './record-error.ts'
+import type { ZstdBackend } from './zstd-backend.ts'
 
 /*
  * libzstd as WebAssembly, for the playground. The encoder comes from @bokuweb/zstd-wasm and the

@@ -1,8 +1,8 @@
-import { type Codec, join } from './codec.js'
-import { corrupt, TooLargeError } from './record-error.js'
-import type { ZstdBackend } from './zstd-backend.js'
-import { type ZstdFrame, zstdFrames } from './zstd-frame.js'
-import { nodeZstd } from './zstd-node.js'
+import { type Codec, join } from './codec.ts'
+import { corrupt, TooLargeError } from './record-error.ts'
+import type { ZstdBackend } from './zstd-backend.ts'
+import { type ZstdFrame, zstdFrames } from './zstd-frame.ts'
+import { nodeZstd } from './zstd-node.ts'
 
 /** Kafka's default. */
 const DEFAULT_LEVEL = 3

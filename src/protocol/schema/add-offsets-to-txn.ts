@@ -7,7 +7,7 @@ import {
   request,
   response,
   transactionalId,
-} from '../codec/index.js'
+} from '../codec/index.ts'
 
 export const AddOffsetsToTxnRequest = request('AddOffsetsToTxn', '0-4', '3+', () => ({
   transactionalId: transactionalId,

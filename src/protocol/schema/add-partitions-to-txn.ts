@@ -10,7 +10,7 @@ import {
   struct,
   topicName,
   transactionalId,
-} from '../codec/index.js'
+} from '../codec/index.ts'
 
 const AddPartitionsToTxnTopic = struct({
   name: topicName,

@@ -9,7 +9,7 @@ import {
   string,
   uint16,
   uuid,
-} from '../codec/index.js'
+} from '../codec/index.ts'
 
 export const AddRaftVoterRequest = request('AddRaftVoter', '0-1', '0+', () => ({
   clusterId: string.nullable,

@@ -7,7 +7,7 @@ import {
   producerId,
   request,
   response,
-} from '../codec/index.js'
+} from '../codec/index.ts'
 
 export const AllocateProducerIdsRequest = request('AllocateProducerIds', '0', '0+', () => ({
   brokerId: brokerId,

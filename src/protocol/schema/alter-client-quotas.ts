@@ -8,7 +8,7 @@ import {
   request,
   response,
   string,
-} from '../codec/index.js'
+} from '../codec/index.ts'
 
 export const AlterClientQuotasRequest = request('AlterClientQuotas', '0-1', '1+', () => ({
   entries: array({

@@ -9,7 +9,7 @@ import {
   response,
   string,
   topicName,
-} from '../codec/index.js'
+} from '../codec/index.ts'
 
 export const AlterPartitionReassignmentsRequest = request(
   'AlterPartitionReassignments',

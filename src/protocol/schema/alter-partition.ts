@@ -9,7 +9,7 @@ import {
   request,
   response,
   uuid,
-} from '../codec/index.js'
+} from '../codec/index.ts'
 
 export const AlterPartitionRequest = request('AlterPartition', '2-3', '0+', () => ({
   brokerId: brokerId,

@@ -7,7 +7,7 @@ import {
   response,
   string,
   topicName,
-} from '../codec/index.js'
+} from '../codec/index.ts'
 
 export const AlterReplicaLogDirsRequest = request('AlterReplicaLogDirs', '1-2', '2+', () => ({
   dirs: array({

@@ -10,7 +10,7 @@ import {
   string,
   topicName,
   uuid,
-} from '../codec/index.js'
+} from '../codec/index.ts'
 
 export const AlterShareGroupOffsetsRequest = request('AlterShareGroupOffsets', '0', '0+', () => ({
   groupId: groupId,

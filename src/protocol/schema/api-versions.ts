@@ -8,7 +8,7 @@ import {
   request,
   response,
   string,
-} from '../codec/index.js'
+} from '../codec/index.ts'
 
 export const ApiVersionsRequest = request('ApiVersions', '0-5', '3+', () => ({
   clientSoftwareName: string.in('3+').ignorable,

@@ -8,7 +8,7 @@ import {
   request,
   response,
   uuid,
-} from '../codec/index.js'
+} from '../codec/index.ts'
 
 export const AssignReplicasToDirsRequest = request('AssignReplicasToDirs', '0', '0+', () => ({
   brokerId: brokerId,

@@ -9,7 +9,7 @@ import {
   request,
   response,
   uuid,
-} from '../codec/index.js'
+} from '../codec/index.ts'
 
 export const BrokerHeartbeatRequest = request('BrokerHeartbeat', '0-2', '0+', () => ({
   brokerId: brokerId,

@@ -11,7 +11,7 @@ import {
   string,
   uint16,
   uuid,
-} from '../codec/index.js'
+} from '../codec/index.ts'
 
 export const BrokerRegistrationRequest = request('BrokerRegistration', '0-4', '0+', () => ({
   brokerId: brokerId,

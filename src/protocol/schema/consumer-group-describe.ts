@@ -12,7 +12,7 @@ import {
   struct,
   topicName,
   uuid,
-} from '../codec/index.js'
+} from '../codec/index.ts'
 
 export const ConsumerGroupDescribeRequest = request('ConsumerGroupDescribe', '0-1', '0+', () => ({
   groupIds: array(groupId),

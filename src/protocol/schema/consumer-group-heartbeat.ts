@@ -10,7 +10,7 @@ import {
   struct,
   topicName,
   uuid,
-} from '../codec/index.js'
+} from '../codec/index.ts'
 
 export const ConsumerGroupHeartbeatRequest = request('ConsumerGroupHeartbeat', '0-1', '0+', () => ({
   groupId: groupId,

@@ -10,7 +10,7 @@ import {
   string,
   struct,
   uuid,
-} from '../codec/index.js'
+} from '../codec/index.ts'
 
 export const ConsumerGroupMetadataKey = record('ConsumerGroupMetadataKey', 3, '0', 'none', () => ({
   groupId: string,

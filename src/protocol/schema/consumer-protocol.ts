@@ -1,4 +1,4 @@
-import { array, bytes, data, type Infer, int32, string, topicName } from '../codec/index.js'
+import { array, bytes, data, type Infer, int32, string, topicName } from '../codec/index.ts'
 
 export const ConsumerProtocolSubscription = data(
   'ConsumerProtocolSubscription',

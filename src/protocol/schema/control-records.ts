@@ -10,7 +10,7 @@ import {
   struct,
   uint16,
   uuid,
-} from '../codec/index.js'
+} from '../codec/index.ts'
 
 export const ControlRecordTypeSchema = data('ControlRecordTypeSchema', '0', 'none', () => ({
   type: int16,

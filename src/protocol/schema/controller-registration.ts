@@ -9,7 +9,7 @@ import {
   string,
   uint16,
   uuid,
-} from '../codec/index.js'
+} from '../codec/index.ts'
 
 export const ControllerRegistrationRequest = request('ControllerRegistration', '0', '0+', () => ({
   controllerId: int32,

@@ -8,7 +8,7 @@ import {
   request,
   response,
   string,
-} from '../codec/index.js'
+} from '../codec/index.ts'
 
 export const CreateDelegationTokenRequest = request('CreateDelegationToken', '1-3', '2+', () => ({
   ownerPrincipalType: string.in('3+').nullable,

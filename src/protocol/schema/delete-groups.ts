@@ -7,7 +7,7 @@ import {
   request,
   response,
   string,
-} from '../codec/index.js'
+} from '../codec/index.ts'
 
 export const DeleteGroupsRequest = request('DeleteGroups', '0-3', '2+', () => ({
   groupsNames: array(groupId),

@@ -7,7 +7,7 @@ import {
   request,
   response,
   topicName,
-} from '../codec/index.js'
+} from '../codec/index.ts'
 
 export const DeleteRecordsRequest = request('DeleteRecords', '0-2', '2+', () => ({
   topics: array({

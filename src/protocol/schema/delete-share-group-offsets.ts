@@ -9,7 +9,7 @@ import {
   string,
   topicName,
   uuid,
-} from '../codec/index.js'
+} from '../codec/index.ts'
 
 export const DeleteShareGroupOffsetsRequest = request('DeleteShareGroupOffsets', '0', '0+', () => ({
   groupId: groupId,

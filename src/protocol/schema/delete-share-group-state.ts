@@ -1,4 +1,4 @@
-import { array, type Infer, int16, int32, request, response, string, uuid } from '../codec/index.js'
+import { array, type Infer, int16, int32, request, response, string, uuid } from '../codec/index.ts'
 
 export const DeleteShareGroupStateRequest = request('DeleteShareGroupState', '0', '0+', () => ({
   groupId: string,

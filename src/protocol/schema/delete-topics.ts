@@ -8,7 +8,7 @@ import {
   string,
   topicName,
   uuid,
-} from '../codec/index.js'
+} from '../codec/index.ts'
 
 export const DeleteTopicsRequest = request(
   'DeleteTopics',

@@ -9,7 +9,7 @@ import {
   request,
   response,
   string,
-} from '../codec/index.js'
+} from '../codec/index.ts'
 
 export const DescribeClientQuotasRequest = request('DescribeClientQuotas', '0-1', '1+', () => ({
   components: array({

@@ -9,7 +9,7 @@ import {
   request,
   response,
   string,
-} from '../codec/index.js'
+} from '../codec/index.ts'
 
 export const DescribeClusterRequest = request('DescribeCluster', '0-2', '0+', () => ({
   includeClusterAuthorizedOperations: bool,

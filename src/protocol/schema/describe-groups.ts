@@ -9,7 +9,7 @@ import {
   request,
   response,
   string,
-} from '../codec/index.js'
+} from '../codec/index.ts'
 
 export const DescribeGroupsRequest = request('DescribeGroups', '0-6', '5+', () => ({
   groups: array(groupId),

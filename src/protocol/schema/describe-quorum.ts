@@ -12,7 +12,7 @@ import {
   topicName,
   uint16,
   uuid,
-} from '../codec/index.js'
+} from '../codec/index.ts'
 
 export const DescribeQuorumRequest = request('DescribeQuorum', '0-2', '0+', () => ({
   topics: array({

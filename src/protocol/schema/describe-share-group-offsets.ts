@@ -10,7 +10,7 @@ import {
   string,
   topicName,
   uuid,
-} from '../codec/index.js'
+} from '../codec/index.ts'
 
 export const DescribeShareGroupOffsetsRequest = request(
   'DescribeShareGroupOffsets',

@@ -10,7 +10,7 @@ import {
   struct,
   topicName,
   uuid,
-} from '../codec/index.js'
+} from '../codec/index.ts'
 
 export const DescribeTopicPartitionsRequest = request('DescribeTopicPartitions', '0', '0+', () => ({
   topics: array({

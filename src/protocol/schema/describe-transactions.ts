@@ -10,7 +10,7 @@ import {
   string,
   topicName,
   transactionalId,
-} from '../codec/index.js'
+} from '../codec/index.ts'
 
 export const DescribeTransactionsRequest = request('DescribeTransactions', '0', '0+', () => ({
   transactionalIds: array(transactionalId),

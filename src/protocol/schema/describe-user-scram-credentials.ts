@@ -1,4 +1,4 @@
-import { array, type Infer, int8, int16, int32, request, response, string } from '../codec/index.js'
+import { array, type Infer, int8, int16, int32, request, response, string } from '../codec/index.ts'
 
 export const DescribeUserScramCredentialsRequest = request(
   'DescribeUserScramCredentials',

@@ -8,7 +8,7 @@ import {
   response,
   string,
   topicName,
-} from '../codec/index.js'
+} from '../codec/index.ts'
 
 export const ElectLeadersRequest = request('ElectLeaders', '0-2', '2+', () => ({
   electionType: int8.in('1+'),

@@ -10,7 +10,7 @@ import {
   topicName,
   uint16,
   uuid,
-} from '../codec/index.js'
+} from '../codec/index.ts'
 
 export const EndQuorumEpochRequest = request('EndQuorumEpoch', '0-1', '1+', () => ({
   clusterId: string.nullable.default(null),

@@ -7,7 +7,7 @@ import {
   request,
   response,
   transactionalId,
-} from '../codec/index.js'
+} from '../codec/index.ts'
 
 export const EndTxnRequest = request('EndTxn', '0-5', '3+', () => ({
   transactionalId: transactionalId,

@@ -1,4 +1,4 @@
-import { bytes, type Infer, int16, request, response } from '../codec/index.js'
+import { bytes, type Infer, int16, request, response } from '../codec/index.ts'
 
 export const EnvelopeRequest = request('Envelope', '0', '0+', () => ({
   requestData: bytes,

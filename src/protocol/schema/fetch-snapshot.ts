@@ -13,7 +13,7 @@ import {
   topicName,
   uint16,
   uuid,
-} from '../codec/index.js'
+} from '../codec/index.ts'
 
 export const FetchSnapshotRequest = request('FetchSnapshot', '0-1', '0+', () => ({
   clusterId: string.nullable.tagged(0).default(null),

@@ -14,7 +14,7 @@ import {
   struct,
   topicName,
   uuid,
-} from '../codec/index.js'
+} from '../codec/index.ts'
 
 export const FetchRequest = request(
   'Fetch',

@@ -8,7 +8,7 @@ import {
   request,
   response,
   string,
-} from '../codec/index.js'
+} from '../codec/index.ts'
 
 export const FindCoordinatorRequest = request('FindCoordinator', '0-6', '3+', () => ({
   key: string.in('0-3'),

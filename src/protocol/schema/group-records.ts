@@ -9,7 +9,7 @@ import {
   string,
   struct,
   uuid,
-} from '../codec/index.js'
+} from '../codec/index.ts'
 
 export const LegacyOffsetCommitKey = record('LegacyOffsetCommitKey', 0, '0', 'none', () => ({
   group: string,

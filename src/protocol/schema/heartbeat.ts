@@ -1,4 +1,4 @@
-import { groupId, type Infer, int16, int32, request, response, string } from '../codec/index.js'
+import { groupId, type Infer, int16, int32, request, response, string } from '../codec/index.ts'
 
 export const HeartbeatRequest = request('Heartbeat', '0-4', '4+', () => ({
   groupId: groupId,

@@ -8,7 +8,7 @@ import {
   request,
   response,
   string,
-} from '../codec/index.js'
+} from '../codec/index.ts'
 
 export const IncrementalAlterConfigsRequest = request(
   'IncrementalAlterConfigs',

@@ -7,7 +7,7 @@ import {
   request,
   response,
   transactionalId,
-} from '../codec/index.js'
+} from '../codec/index.ts'
 
 export const InitProducerIdRequest = request(
   'InitProducerId',

@@ -9,7 +9,7 @@ import {
   request,
   response,
   string,
-} from '../codec/index.js'
+} from '../codec/index.ts'
 
 export const JoinGroupRequest = request('JoinGroup', '0-9', '6+', () => ({
   groupId: groupId,

@@ -7,7 +7,7 @@ import {
   request,
   response,
   string,
-} from '../codec/index.js'
+} from '../codec/index.ts'
 
 export const LeaveGroupRequest = request('LeaveGroup', '0-5', '4+', () => ({
   groupId: groupId,

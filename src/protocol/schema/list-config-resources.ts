@@ -1,4 +1,4 @@
-import { array, type Infer, int8, int16, int32, request, response, string } from '../codec/index.js'
+import { array, type Infer, int8, int16, int32, request, response, string } from '../codec/index.ts'
 
 export const ListConfigResourcesRequest = request('ListConfigResources', '0-1', '0+', () => ({
   resourceTypes: array(int8).in('1+'),

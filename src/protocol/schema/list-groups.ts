@@ -7,7 +7,7 @@ import {
   request,
   response,
   string,
-} from '../codec/index.js'
+} from '../codec/index.ts'
 
 export const ListGroupsRequest = request('ListGroups', '0-5', '3+', () => ({
   statesFilter: array(string).in('4+'),

@@ -10,7 +10,7 @@ import {
   request,
   response,
   topicName,
-} from '../codec/index.js'
+} from '../codec/index.ts'
 
 export const ListOffsetsRequest = request(
   'ListOffsets',

@@ -8,7 +8,7 @@ import {
   response,
   string,
   topicName,
-} from '../codec/index.js'
+} from '../codec/index.ts'
 
 export const ListPartitionReassignmentsRequest = request(
   'ListPartitionReassignments',

@@ -9,7 +9,7 @@ import {
   response,
   string,
   transactionalId,
-} from '../codec/index.js'
+} from '../codec/index.ts'
 
 export const ListTransactionsRequest = request('ListTransactions', '0-2', '0+', () => ({
   stateFilters: array(string),

@@ -14,7 +14,7 @@ import {
   topicName,
   uint16,
   uuid,
-} from '../codec/index.js'
+} from '../codec/index.ts'
 
 export const RegisterBrokerRecord = record('RegisterBrokerRecord', 0, '0-4', '0+', () => ({
   brokerId: brokerId,

@@ -10,7 +10,7 @@ import {
   string,
   topicName,
   uuid,
-} from '../codec/index.js'
+} from '../codec/index.ts'
 
 export const MetadataRequest = request('Metadata', '0-13', '9+', () => ({
   topics: array({

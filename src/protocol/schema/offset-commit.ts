@@ -11,7 +11,7 @@ import {
   string,
   topicName,
   uuid,
-} from '../codec/index.js'
+} from '../codec/index.ts'
 
 export const OffsetCommitRequest = request(
   'OffsetCommit',

@@ -7,7 +7,7 @@ import {
   request,
   response,
   topicName,
-} from '../codec/index.js'
+} from '../codec/index.ts'
 
 export const OffsetDeleteRequest = request('OffsetDelete', '0', 'none', () => ({
   groupId: groupId,

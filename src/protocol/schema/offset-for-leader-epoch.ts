@@ -8,7 +8,7 @@ import {
   request,
   response,
   topicName,
-} from '../codec/index.js'
+} from '../codec/index.ts'
 
 export const OffsetForLeaderEpochRequest = request(
   'OffsetForLeaderEpoch',

@@ -1,4 +1,4 @@
-import { bool, data, type Infer, string } from '../codec/index.js'
+import { bool, data, type Infer, string } from '../codec/index.ts'
 
 export const DefaultPrincipalData = data('DefaultPrincipalData', '0', '0+', () => ({
   type: string,

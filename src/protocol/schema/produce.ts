@@ -13,7 +13,7 @@ import {
   topicName,
   transactionalId,
   uuid,
-} from '../codec/index.js'
+} from '../codec/index.ts'
 
 export const ProduceRequest = request(
   'Produce',

@@ -1,4 +1,4 @@
-import { array, data, type Infer, int16, int32, int64, uint32 } from '../codec/index.js'
+import { array, data, type Infer, int16, int32, int64, uint32 } from '../codec/index.ts'
 
 export const ProducerSnapshot = data('ProducerSnapshot', '1', 'none', () => ({
   crc: uint32,

@@ -8,7 +8,7 @@ import {
   request,
   response,
   uuid,
-} from '../codec/index.js'
+} from '../codec/index.ts'
 
 export const PushTelemetryRequest = request('PushTelemetry', '0', '0+', () => ({
   clientInstanceId: uuid,

@@ -1,4 +1,4 @@
-import { array, data, type Infer, int32, int64, string, uuid } from '../codec/index.js'
+import { array, data, type Infer, int32, int64, string, uuid } from '../codec/index.ts'
 
 export const QuorumStateData = data('QuorumStateData', '0-1', '0+', () => ({
   clusterId: string.in('0'),

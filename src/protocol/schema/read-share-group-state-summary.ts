@@ -8,7 +8,7 @@ import {
   response,
   string,
   uuid,
-} from '../codec/index.js'
+} from '../codec/index.ts'
 
 export const ReadShareGroupStateSummaryRequest = request(
   'ReadShareGroupStateSummary',

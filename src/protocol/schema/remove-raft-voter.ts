@@ -1,4 +1,4 @@
-import { type Infer, int16, int32, request, response, string, uuid } from '../codec/index.js'
+import { type Infer, int16, int32, request, response, string, uuid } from '../codec/index.ts'
 
 export const RemoveRaftVoterRequest = request('RemoveRaftVoter', '0', '0+', () => ({
   clusterId: string.nullable,

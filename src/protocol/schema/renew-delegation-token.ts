@@ -1,4 +1,4 @@
-import { bytes, type Infer, int16, int32, int64, request, response } from '../codec/index.js'
+import { bytes, type Infer, int16, int32, int64, request, response } from '../codec/index.ts'
 
 export const RenewDelegationTokenRequest = request('RenewDelegationToken', '1-2', '2+', () => ({
   hmac: bytes.secret,

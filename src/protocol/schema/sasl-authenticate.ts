@@ -1,4 +1,4 @@
-import { bytes, type Infer, int16, int64, request, response, string } from '../codec/index.js'
+import { bytes, type Infer, int16, int64, request, response, string } from '../codec/index.ts'
 
 export const SaslAuthenticateRequest = request('SaslAuthenticate', '0-2', '2+', () => ({
   authBytes: bytes.secret,

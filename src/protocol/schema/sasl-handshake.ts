@@ -1,4 +1,4 @@
-import { array, type Infer, int16, request, response, string } from '../codec/index.js'
+import { array, type Infer, int16, request, response, string } from '../codec/index.ts'
 
 export const SaslHandshakeRequest = request('SaslHandshake', '0-1', 'none', () => ({
   mechanism: string,

@@ -13,7 +13,7 @@ import {
   string,
   struct,
   uuid,
-} from '../codec/index.js'
+} from '../codec/index.ts'
 
 export const ShareAcknowledgeRequest = request('ShareAcknowledge', '1-2', '0+', () => ({
   groupId: groupId.nullable.default(null),

@@ -14,7 +14,7 @@ import {
   string,
   struct,
   uuid,
-} from '../codec/index.js'
+} from '../codec/index.ts'
 
 export const ShareFetchRequest = request('ShareFetch', '1-2', '0+', () => ({
   groupId: groupId.nullable.default(null),

@@ -11,7 +11,7 @@ import {
   struct,
   topicName,
   uuid,
-} from '../codec/index.js'
+} from '../codec/index.ts'
 
 export const ShareGroupDescribeRequest = request('ShareGroupDescribe', '1', '0+', () => ({
   groupIds: array(groupId),

@@ -10,7 +10,7 @@ import {
   struct,
   topicName,
   uuid,
-} from '../codec/index.js'
+} from '../codec/index.ts'
 
 export const ShareGroupHeartbeatRequest = request('ShareGroupHeartbeat', '1', '0+', () => ({
   groupId: groupId,

@@ -8,7 +8,7 @@ import {
   record,
   string,
   uuid,
-} from '../codec/index.js'
+} from '../codec/index.ts'
 
 export const ShareSnapshotKey = record('ShareSnapshotKey', 0, '0', 'none', () => ({
   groupId: string,

@@ -13,8 +13,8 @@ import {
   struct,
   topicName,
   uint16,
-} from '../codec/index.js'
-import { TopologyDescription } from './streams-group-topology-description-update.js'
+} from '../codec/index.ts'
+import { TopologyDescription } from './streams-group-topology-description-update.ts'
 
 export const StreamsGroupDescribeRequest = request('StreamsGroupDescribe', '0-1', '0+', () => ({
   groupIds: array(groupId),

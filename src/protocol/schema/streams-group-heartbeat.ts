@@ -13,7 +13,7 @@ import {
   struct,
   topicName,
   uint16,
-} from '../codec/index.js'
+} from '../codec/index.ts'
 
 const KeyValue = struct({
   key: string,

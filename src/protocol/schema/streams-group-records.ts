@@ -10,7 +10,7 @@ import {
   string,
   struct,
   uint16,
-} from '../codec/index.js'
+} from '../codec/index.ts'
 
 export const StreamsGroupMetadataKey = record('StreamsGroupMetadataKey', 17, '0', 'none', () => ({
   groupId: string,

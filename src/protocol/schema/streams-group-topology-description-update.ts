@@ -10,7 +10,7 @@ import {
   string,
   struct,
   topicName,
-} from '../codec/index.js'
+} from '../codec/index.ts'
 
 const Node = struct({
   name: string,

@@ -8,7 +8,7 @@ import {
   request,
   response,
   string,
-} from '../codec/index.js'
+} from '../codec/index.ts'
 
 export const SyncGroupRequest = request('SyncGroup', '0-5', '4+', () => ({
   groupId: groupId,

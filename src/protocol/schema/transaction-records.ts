@@ -1,4 +1,4 @@
-import { array, type Infer, int8, int16, int32, int64, record, string } from '../codec/index.js'
+import { array, type Infer, int8, int16, int32, int64, record, string } from '../codec/index.ts'
 
 export const TransactionLogKey = record('TransactionLogKey', 0, '0', 'none', () => ({
   transactionalId: string,

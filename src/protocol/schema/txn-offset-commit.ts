@@ -12,7 +12,7 @@ import {
   topicName,
   transactionalId,
   uuid,
-} from '../codec/index.js'
+} from '../codec/index.ts'
 
 export const TxnOffsetCommitRequest = request('TxnOffsetCommit', '0-6', '3+', () => ({
   transactionalId: transactionalId,

@@ -1,4 +1,4 @@
-import { brokerId, type Infer, int16, int32, request, response, string } from '../codec/index.js'
+import { brokerId, type Infer, int16, int32, request, response, string } from '../codec/index.ts'
 
 export const UnregisterBrokerRequest = request('UnregisterBroker', '0', '0+', () => ({
   brokerId: brokerId,

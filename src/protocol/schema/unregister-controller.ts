@@ -1,4 +1,4 @@
-import { type Infer, int16, int32, request, response, string } from '../codec/index.js'
+import { type Infer, int16, int32, request, response, string } from '../codec/index.ts'
 
 export const UnregisterControllerRequest = request('UnregisterController', '0', '0+', () => ({
   controllerId: int32,

@@ -8,7 +8,7 @@ import {
   request,
   response,
   string,
-} from '../codec/index.js'
+} from '../codec/index.ts'
 
 export const UpdateFeaturesRequest = request('UpdateFeatures', '0-2', '0+', () => ({
   timeoutMs: int32.default(60000),

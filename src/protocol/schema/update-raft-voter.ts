@@ -10,7 +10,7 @@ import {
   struct,
   uint16,
   uuid,
-} from '../codec/index.js'
+} from '../codec/index.ts'
 
 export const UpdateRaftVoterRequest = request('UpdateRaftVoter', '0', '0+', () => ({
   clusterId: string.nullable,

@@ -9,7 +9,7 @@ import {
   response,
   string,
   uuid,
-} from '../codec/index.js'
+} from '../codec/index.ts'
 
 export const WriteShareGroupStateRequest = request('WriteShareGroupState', '0-1', '0+', () => ({
   groupId: string,

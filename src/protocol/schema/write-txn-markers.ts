@@ -9,7 +9,7 @@ import {
   request,
   response,
   topicName,
-} from '../codec/index.js'
+} from '../codec/index.ts'
 
 export const WriteTxnMarkersRequest = request('WriteTxnMarkers', '1-2', '1+', () => ({
   markers: array({

@@ -1,8 +1,8 @@
-import { ErrorCode } from '../../protocol/errors.js'
-import { invariant } from '../../util/invariant.js'
-import { type LeaderAndEpoch, NO_LEADER, NotLeaderError, type OffsetAndEpoch } from '../client.js'
-import type { Voter } from '../voter-set.js'
-import type { Effect, RequestToken } from './effects.js'
+import { ErrorCode } from '../../protocol/errors.ts'
+import { invariant } from '../../util/invariant.ts'
+import { type LeaderAndEpoch, NO_LEADER, NotLeaderError, type OffsetAndEpoch } from '../client.ts'
+import type { Voter } from '../voter-set.ts'
+import type { Effect, RequestToken } from './effects.ts'
 import {
   becomeProspective,
   handleNoLeader,
@@ -12,7 +12,7 @@ import {
   initialState,
   observe,
   pollElection,
-} from './elections.js'
+} from './elections.ts'
 import {
   handleBeginQuorumEpoch,
   handleEndQuorumEpoch,
@@ -23,19 +23,19 @@ import {
   pollResigned,
   pollUnattached,
   updateFollowerHighWatermark,
-} from './follower.js'
+} from './follower.ts'
 import {
   handleFetch,
   handleFetchSnapshot,
   leaderAppendCompleted,
   pollLeader,
   resign,
-} from './leader.js'
-import type { LogView } from './log-view.js'
-import type { RaftRequest, RaftResponse } from './messages.js'
-import { Replica, type ReplicaStart } from './replica.js'
-import type { EpochState } from './state.js'
-import { changeVoters, type VoterChange, votersAfter } from './voter-changes.js'
+} from './leader.ts'
+import type { LogView } from './log-view.ts'
+import type { RaftRequest, RaftResponse } from './messages.ts'
+import { Replica, type ReplicaStart } from './replica.ts'
+import type { EpochState } from './state.ts'
+import { changeVoters, type VoterChange, votersAfter } from './voter-changes.ts'
 
 /**
  * The KRaft protocol (KIP-595, KIP-996) as a synchronous state machine without its own clock,

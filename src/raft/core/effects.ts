@@ -1,6 +1,6 @@
-import type { OffsetAndEpoch } from '../client.js'
-import type { ReplicaKey, VoterSet } from '../voter-set.js'
-import type { EntryBatch, RaftRequest, RaftResponse } from './messages.js'
+import type { OffsetAndEpoch } from '../client.ts'
+import type { ReplicaKey, VoterSet } from '../voter-set.ts'
+import type { EntryBatch, RaftRequest, RaftResponse } from './messages.ts'
 
 /** The election state, which must survive a crash so that a voter never votes twice in an epoch. */
 export interface QuorumState {

@@ -1,10 +1,10 @@
-import { ErrorCode } from '../../protocol/errors.js'
-import { NO_LEADER } from '../client.js'
-import { NO_DIRECTORY_ID, type ReplicaKey } from '../voter-set.js'
-import type { RequestToken } from './effects.js'
-import { becomeLeader } from './leader.js'
-import type { VoteRequest, VoteResponse } from './messages.js'
-import type { Replica, ReplicaStart } from './replica.js'
+import { ErrorCode } from '../../protocol/errors.ts'
+import { NO_LEADER } from '../client.ts'
+import { NO_DIRECTORY_ID, type ReplicaKey } from '../voter-set.ts'
+import type { RequestToken } from './effects.ts'
+import { becomeLeader } from './leader.ts'
+import type { VoteRequest, VoteResponse } from './messages.ts'
+import type { Replica, ReplicaStart } from './replica.ts'
 import {
   type Ballot,
   type EpochState,
@@ -12,7 +12,7 @@ import {
   isRejected,
   type Prospective,
   votedKeyOf,
-} from './state.js'
+} from './state.ts'
 
 /** Fraction of the election timeout that a prospective voter yields to a competing one. */
 const HEAD_START = 0.2

@@ -1,4 +1,4 @@
-import type { OffsetAndEpoch } from '../client.js'
+import type { OffsetAndEpoch } from '../client.ts'
 
 /** The first offset written in an epoch. */
 export interface EpochStart {

@@ -1,8 +1,8 @@
-import { ErrorCode } from '../../protocol/errors.js'
-import type { OffsetAndEpoch } from '../client.js'
-import { NO_DIRECTORY_ID, type ReplicaKey } from '../voter-set.js'
-import type { RequestToken } from './effects.js'
-import { becomeFollower, becomeProspective, becomeUnattached, observe } from './elections.js'
+import { ErrorCode } from '../../protocol/errors.ts'
+import type { OffsetAndEpoch } from '../client.ts'
+import { NO_DIRECTORY_ID, type ReplicaKey } from '../voter-set.ts'
+import type { RequestToken } from './effects.ts'
+import { becomeFollower, becomeProspective, becomeUnattached, observe } from './elections.ts'
 import type {
   BeginQuorumEpochRequest,
   EndQuorumEpochRequest,
@@ -10,9 +10,9 @@ import type {
   FetchRequest,
   FetchResponse,
   FetchSnapshotResponse,
-} from './messages.js'
-import type { Replica } from './replica.js'
-import type { Follower, Resigned, Unattached } from './state.js'
+} from './messages.ts'
+import type { Replica } from './replica.ts'
+import type { Follower, Resigned, Unattached } from './state.ts'
 
 /** An inconsistency between this log and the leader's. Continuing would lose committed records. */
 export class RaftFault extends Error {

@@ -1,8 +1,8 @@
-import { ErrorCode } from '../../protocol/errors.js'
-import { NO_DIRECTORY_ID, type ReplicaKey } from '../voter-set.js'
-import type { RequestToken } from './effects.js'
-import type { Validation } from './log-view.js'
-import type { FetchRequest, FetchSnapshotRequest } from './messages.js'
+import { ErrorCode } from '../../protocol/errors.ts'
+import { NO_DIRECTORY_ID, type ReplicaKey } from '../voter-set.ts'
+import type { RequestToken } from './effects.ts'
+import type { Validation } from './log-view.ts'
+import type { FetchRequest, FetchSnapshotRequest } from './messages.ts'
 import {
   checkQuorumTimeout,
   newProgress,
@@ -11,10 +11,10 @@ import {
   recordLoss,
   recordProgress,
   removeIdleObservers,
-} from './progress.js'
-import type { Replica } from './replica.js'
-import type { Leader, ParkedFetch } from './state.js'
-import { votersAtEpochStart } from './voter-changes.js'
+} from './progress.ts'
+import type { Replica } from './replica.ts'
+import type { Leader, ParkedFetch } from './state.ts'
+import { votersAtEpochStart } from './voter-changes.ts'
 
 export function becomeLeader(r: Replica, grantingVoters: Iterable<number>): void {
   const { epoch } = r

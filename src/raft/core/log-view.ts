@@ -1,5 +1,5 @@
-import type { OffsetAndEpoch } from '../client.js'
-import { EpochHistory, type EpochStart } from './epoch-history.js'
+import type { OffsetAndEpoch } from '../client.ts'
+import { EpochHistory, type EpochStart } from './epoch-history.ts'
 
 /** The state of the log at startup. */
 export interface LogStart {

@@ -1,6 +1,6 @@
-import type { ErrorCode } from '../../protocol/errors.js'
-import type { OffsetAndEpoch } from '../client.js'
-import type { ReplicaKey } from '../voter-set.js'
+import type { ErrorCode } from '../../protocol/errors.ts'
+import type { OffsetAndEpoch } from '../client.ts'
+import type { ReplicaKey } from '../voter-set.ts'
 
 /**
  * The KRaft messages. Each is the single partition entry of the wire message with the same name.

@@ -1,4 +1,4 @@
-import type { RaftRequest } from './messages.js'
+import type { RaftRequest } from './messages.ts'
 
 interface Peer {
   inFlight:
@@ -13,10 +13,11 @@ interface Peer {
 export class PendingRequests {
   readonly #peers = new Map<number, Peer>()
   #lastCorrelationId = 0
+  private readonly config: { readonly requestTimeoutMs: number; readonly retryBackoffMs: number }
 
-  constructor(
-    private readonly config: { readonly requestTimeoutMs: number; readonly retryBackoffMs: number },
-  ) {}
+  constructor(config: { readonly requestTimeoutMs: number; readonly retryBackoffMs: number }) {
+    this.config = config
+  }
 
   #peer(id: number): Peer {
     let peer = this.#peers.get(id)

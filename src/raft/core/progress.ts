@@ -1,6 +1,6 @@
-import type { ReplicaKey } from '../voter-set.js'
-import type { Replica } from './replica.js'
-import type { Leader, ReplicaProgress } from './state.js'
+import type { ReplicaKey } from '../voter-set.ts'
+import type { Replica } from './replica.ts'
+import type { Leader, ReplicaProgress } from './state.ts'
 
 /** Time without a fetch after which an observer is removed (five minutes, as in Kafka). */
 const OBSERVER_SESSION_MS = 300_000

@@ -1,20 +1,20 @@
-import type { Random } from '../../env/random.js'
-import { ErrorCode } from '../../protocol/errors.js'
-import { invariant } from '../../util/invariant.js'
-import { NO_LEADER } from '../client.js'
-import type { VoterHistory } from '../voter-history.js'
+import type { Random } from '../../env/random.ts'
+import { ErrorCode } from '../../protocol/errors.ts'
+import { invariant } from '../../util/invariant.ts'
+import { NO_LEADER } from '../client.ts'
+import type { VoterHistory } from '../voter-history.ts'
 import {
   KRAFT_VERSIONS,
   type ReplicaKey,
   type Voter,
   type VoterEndpoint,
   type VoterSet,
-} from '../voter-set.js'
-import type { Effect, Entries, QuorumState, RequestToken } from './effects.js'
-import { type LogStart, LogView } from './log-view.js'
-import type { FetchResponse, RaftRequest, RaftResponse } from './messages.js'
-import { PendingRequests } from './pending-requests.js'
-import { type EpochState, leaderIdOf, votedKeyOf } from './state.js'
+} from '../voter-set.ts'
+import type { Effect, Entries, QuorumState, RequestToken } from './effects.ts'
+import { type LogStart, LogView } from './log-view.ts'
+import type { FetchResponse, RaftRequest, RaftResponse } from './messages.ts'
+import { PendingRequests } from './pending-requests.ts'
+import { type EpochState, leaderIdOf, votedKeyOf } from './state.ts'
 
 /** Timeouts and limits, each with the name of its Kafka config if there is one. */
 export interface RaftConfig {

@@ -1,7 +1,7 @@
-import type { OffsetAndEpoch } from '../client.js'
-import type { ReplicaKey, VoterSet } from '../voter-set.js'
-import type { RequestToken } from './effects.js'
-import type { FetchRequest } from './messages.js'
+import type { OffsetAndEpoch } from '../client.ts'
+import type { ReplicaKey, VoterSet } from '../voter-set.ts'
+import type { RequestToken } from './effects.ts'
+import type { FetchRequest } from './messages.ts'
 
 /** The votes in an election, including this replica's own. */
 export interface Ballot {

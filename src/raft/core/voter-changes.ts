@@ -1,14 +1,14 @@
-import { ErrorCode, KafkaError } from '../../protocol/errors.js'
+import { ErrorCode, KafkaError } from '../../protocol/errors.ts'
 import {
   isSameVoter,
   NO_DIRECTORY_ID,
   type ReplicaKey,
   type Voter,
   type VoterSet,
-} from '../voter-set.js'
-import { checkQuorumTimeout, newProgress, progressOf } from './progress.js'
-import type { Replica } from './replica.js'
-import type { Leader } from './state.js'
+} from '../voter-set.ts'
+import { checkQuorumTimeout, newProgress, progressOf } from './progress.ts'
+import type { Replica } from './replica.ts'
+import type { Leader } from './state.ts'
 
 /** A new voter must have caught up once, and must have fetched within this time. */
 const CAUGHT_UP_WITHIN_MS = 3_600_000

@@ -1,25 +1,25 @@
-import type { AnyMessage, Message } from '../../protocol/codec/index.js'
-import { ErrorCode } from '../../protocol/errors.js'
-import { fetchingReplica } from '../../protocol/fetch-replica.js'
-import { METADATA_TOPIC, METADATA_TOPIC_ID } from '../../protocol/metadata-topic.js'
+import type { AnyMessage, Message } from '../../protocol/codec/index.ts'
+import { ErrorCode } from '../../protocol/errors.ts'
+import { fetchingReplica } from '../../protocol/fetch-replica.ts'
+import { METADATA_TOPIC, METADATA_TOPIC_ID } from '../../protocol/metadata-topic.ts'
 import {
   BeginQuorumEpochRequest,
   BeginQuorumEpochResponse,
-} from '../../protocol/schema/begin-quorum-epoch.js'
+} from '../../protocol/schema/begin-quorum-epoch.ts'
 import {
   EndQuorumEpochRequest,
   EndQuorumEpochResponse,
-} from '../../protocol/schema/end-quorum-epoch.js'
-import { FetchRequest, FetchResponse } from '../../protocol/schema/fetch.js'
+} from '../../protocol/schema/end-quorum-epoch.ts'
+import { FetchRequest, FetchResponse } from '../../protocol/schema/fetch.ts'
 import {
   FetchSnapshotRequest,
   FetchSnapshotResponse,
-} from '../../protocol/schema/fetch-snapshot.js'
-import { VoteRequest, VoteResponse } from '../../protocol/schema/vote.js'
-import type * as core from '../core/messages.js'
-import type { RaftRequest, RaftResponse } from '../core/messages.js'
-import { entryBatches } from '../records.js'
-import { NO_DIRECTORY_ID, type VoterEndpoint } from '../voter-set.js'
+} from '../../protocol/schema/fetch-snapshot.ts'
+import { VoteRequest, VoteResponse } from '../../protocol/schema/vote.ts'
+import type * as core from '../core/messages.ts'
+import type { RaftRequest, RaftResponse } from '../core/messages.ts'
+import { entryBatches } from '../records.ts'
+import { NO_DIRECTORY_ID, type VoterEndpoint } from '../voter-set.ts'
 
 /**
  * The mapping between a Raft message and its wire form. The wire form can address several

@@ -1,15 +1,15 @@
-import type { Clock } from '../../env/time/clock.js'
-import { type Handler, handler, type RequestContext } from '../../network/handler.js'
-import { ZERO_UUID } from '../../protocol/codec/index.js'
-import { ErrorCode, errorText } from '../../protocol/errors.js'
-import { METADATA_TOPIC } from '../../protocol/metadata-topic.js'
+import type { Clock } from '../../env/time/clock.ts'
+import { type Handler, handler, type RequestContext } from '../../network/handler.ts'
+import { ZERO_UUID } from '../../protocol/codec/index.ts'
+import { ErrorCode, errorText } from '../../protocol/errors.ts'
+import { METADATA_TOPIC } from '../../protocol/metadata-topic.ts'
 import {
   DescribeQuorumRequest,
   DescribeQuorumResponse,
-} from '../../protocol/schema/describe-quorum.js'
-import type { ReplicaProgress } from '../core/state.js'
-import type { RaftDriver } from '../driver.js'
-import type { ReplicaKey } from '../voter-set.js'
+} from '../../protocol/schema/describe-quorum.ts'
+import type { ReplicaProgress } from '../core/state.ts'
+import type { RaftDriver } from '../driver.ts'
+import type { ReplicaKey } from '../voter-set.ts'
 
 type Partition = DescribeQuorumResponse['topics'][number]['partitions'][number]
 type ReplicaState = Partition['currentVoters'][number]

@@ -1,6 +1,6 @@
-import type { NetworkAddress } from '../../env/net/network.js'
-import type { BootstrapServers } from '../bootstrap-servers.js'
-import { NO_DIRECTORY_ID, type VoterEndpoint, type VoterSet } from '../voter-set.js'
+import type { NetworkAddress } from '../../env/net/network.ts'
+import type { BootstrapServers } from '../bootstrap-servers.ts'
+import { NO_DIRECTORY_ID, type VoterEndpoint, type VoterSet } from '../voter-set.ts'
 
 export interface NodeEndpoint extends NetworkAddress {
   readonly nodeId: number

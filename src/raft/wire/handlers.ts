@@ -1,10 +1,10 @@
-import type { NetworkAddress } from '../../env/net/network.js'
-import { type Handler, handler } from '../../network/handler.js'
-import { ErrorCode, KafkaError } from '../../protocol/errors.js'
-import type { RaftRequest, RaftResponse } from '../core/messages.js'
-import type { VoterEndpoint } from '../voter-set.js'
-import type { QuorumApi } from './apis.js'
-import { quorumApis } from './apis.js'
+import type { NetworkAddress } from '../../env/net/network.ts'
+import { type Handler, handler } from '../../network/handler.ts'
+import { ErrorCode, KafkaError } from '../../protocol/errors.ts'
+import type { RaftRequest, RaftResponse } from '../core/messages.ts'
+import type { VoterEndpoint } from '../voter-set.ts'
+import type { QuorumApi } from './apis.ts'
+import { quorumApis } from './apis.ts'
 
 export interface QuorumHandlerOptions {
   readonly clusterId: string

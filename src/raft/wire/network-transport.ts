@@ -1,20 +1,20 @@
-import { LATEST_VERSION } from '../../client/node-client.js'
-import { NodeClients } from '../../client/node-clients.js'
-import type { SocketTransportOptions } from '../../client/socket-transport.js'
-import type { Logger } from '../../env/logger.js'
-import { addressText } from '../../env/net/address-text.js'
-import { type NetworkAddress, NetworkError } from '../../env/net/network.js'
-import { ErrorCode, errorName, KafkaError } from '../../protocol/errors.js'
-import { NO_LEADER } from '../client.js'
-import type { RaftRequest, RaftResponse } from '../core/messages.js'
-import type { RaftTransport } from '../transport.js'
-import type { VoterEndpoint } from '../voter-set.js'
-import { quorumApis } from './apis.js'
+import { LATEST_VERSION } from '../../client/node-client.ts'
+import { NodeClients } from '../../client/node-clients.ts'
+import type { SocketTransportOptions } from '../../client/socket-transport.ts'
+import type { Logger } from '../../env/logger.ts'
+import { addressText } from '../../env/net/address-text.ts'
+import { type NetworkAddress, NetworkError } from '../../env/net/network.ts'
+import { ErrorCode, errorName, KafkaError } from '../../protocol/errors.ts'
+import { NO_LEADER } from '../client.ts'
+import type { RaftRequest, RaftResponse } from '../core/messages.ts'
+import type { RaftTransport } from '../transport.ts'
+import type { VoterEndpoint } from '../voter-set.ts'
+import { quorumApis } from './apis.ts'
 import {
   EndpointResolver,
   type EndpointResolverOptions,
   type NodeEndpoint,
-} from './endpoint-resolver.js'
+} from './endpoint-resolver.ts'
 
 /** Short, as in Kafka's `KafkaRaftManager`, so that a restarted voter is reconnected quickly. */
 const RECONNECT_BACKOFF_MAX_MS = 500

@@ -1,17 +1,17 @@
-import { LATEST_VERSION } from '../../client/node-client.js'
-import type { NodeClients } from '../../client/node-clients.js'
-import { NetworkError } from '../../env/net/network.js'
-import { type Handler, handler } from '../../network/handler.js'
-import { ErrorCode, errorName, KafkaError } from '../../protocol/errors.js'
-import type { AddRaftVoterRequest } from '../../protocol/schema/add-raft-voter.js'
-import { ApiVersionsRequest, ApiVersionsResponse } from '../../protocol/schema/api-versions.js'
-import type { RemoveRaftVoterRequest } from '../../protocol/schema/remove-raft-voter.js'
+import { LATEST_VERSION } from '../../client/node-client.ts'
+import type { NodeClients } from '../../client/node-clients.ts'
+import { NetworkError } from '../../env/net/network.ts'
+import { type Handler, handler } from '../../network/handler.ts'
+import { ErrorCode, errorName, KafkaError } from '../../protocol/errors.ts'
+import type { AddRaftVoterRequest } from '../../protocol/schema/add-raft-voter.ts'
+import { ApiVersionsRequest, ApiVersionsResponse } from '../../protocol/schema/api-versions.ts'
+import type { RemoveRaftVoterRequest } from '../../protocol/schema/remove-raft-voter.ts'
 import {
   UpdateRaftVoterRequest,
   UpdateRaftVoterResponse,
-} from '../../protocol/schema/update-raft-voter.js'
-import type { RaftDriver } from '../driver.js'
-import { NO_DIRECTORY_ID, type ReplicaKey, type Voter, type VoterEndpoint } from '../voter-set.js'
+} from '../../protocol/schema/update-raft-voter.ts'
+import type { RaftDriver } from '../driver.ts'
+import { NO_DIRECTORY_ID, type ReplicaKey, type Voter, type VoterEndpoint } from '../voter-set.ts'
 
 const KRAFT_VERSION = 'kraft.version'
 const SOFTWARE = { clientSoftwareName: 'samsa', clientSoftwareVersion: '1' }

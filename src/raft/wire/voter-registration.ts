@@ -1,20 +1,20 @@
-import { LATEST_VERSION } from '../../client/node-client.js'
-import type { NodeClients } from '../../client/node-clients.js'
-import type { SocketTransport } from '../../client/socket-transport.js'
-import type { Logger } from '../../env/logger.js'
-import type { Clock, Timer } from '../../env/time/clock.js'
-import { ErrorCode, KafkaError, requireNone } from '../../protocol/errors.js'
-import { AddRaftVoterRequest, AddRaftVoterResponse } from '../../protocol/schema/add-raft-voter.js'
+import { LATEST_VERSION } from '../../client/node-client.ts'
+import type { NodeClients } from '../../client/node-clients.ts'
+import type { SocketTransport } from '../../client/socket-transport.ts'
+import type { Logger } from '../../env/logger.ts'
+import type { Clock, Timer } from '../../env/time/clock.ts'
+import { ErrorCode, KafkaError, requireNone } from '../../protocol/errors.ts'
+import { AddRaftVoterRequest, AddRaftVoterResponse } from '../../protocol/schema/add-raft-voter.ts'
 import {
   RemoveRaftVoterRequest,
   RemoveRaftVoterResponse,
-} from '../../protocol/schema/remove-raft-voter.js'
+} from '../../protocol/schema/remove-raft-voter.ts'
 import {
   UpdateRaftVoterRequest,
   UpdateRaftVoterResponse,
-} from '../../protocol/schema/update-raft-voter.js'
-import type { RaftDriver } from '../driver.js'
-import { isSameVoter, type Voter } from '../voter-set.js'
+} from '../../protocol/schema/update-raft-voter.ts'
+import type { RaftDriver } from '../driver.ts'
+import { isSameVoter, type Voter } from '../voter-set.ts'
 
 export interface VoterRegistrationOptions {
   /** This node's voter entry, whether or not it is in the voter set. */

@@ -1,5 +1,5 @@
-import { type Acl, PatternType, WILDCARD_RESOURCE } from '../../metadata/acl-index.js'
-import type { SecurityImage } from '../../metadata/image.js'
+import { type Acl, PatternType, WILDCARD_RESOURCE } from '../../metadata/acl-index.ts'
+import type { SecurityImage } from '../../metadata/image.ts'
 
 /** An ACL filter as it appears in requests (Kafka's `AclBindingFilter`). */
 export interface AclFilter {

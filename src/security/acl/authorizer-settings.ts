@@ -1,5 +1,5 @@
-import type { BrokerConfig } from '../../metadata/config/broker-config.js'
-import { ConfigException } from '../../metadata/config/config-exception.js'
+import type { BrokerConfig } from '../../metadata/config/broker-config.ts'
+import { ConfigException } from '../../metadata/config/config-exception.ts'
 
 export const STANDARD_AUTHORIZER = 'org.apache.kafka.metadata.authorizer.StandardAuthorizer'
 /** ZooKeeper-based authorizers, which Apache Kafka 4.0 removed. */

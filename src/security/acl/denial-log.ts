@@ -1,12 +1,12 @@
-import { LogRateLimiter } from '../../env/log-rate-limiter.js'
-import type { Logger } from '../../env/logger.js'
-import type { Clock } from '../../env/time/clock.js'
-import type { Acl } from '../../metadata/acl-index.js'
-import { apiName } from '../../protocol/api-keys.js'
-import type { AclOperation, ResourceType, Subject } from '../authorizer.js'
-import { printable } from '../printable.js'
-import { aclName } from './acl-codes.js'
-import { javaAddress } from './java-address.js'
+import { LogRateLimiter } from '../../env/log-rate-limiter.ts'
+import type { Logger } from '../../env/logger.ts'
+import type { Clock } from '../../env/time/clock.ts'
+import type { Acl } from '../../metadata/acl-index.ts'
+import { apiName } from '../../protocol/api-keys.ts'
+import type { AclOperation, ResourceType, Subject } from '../authorizer.ts'
+import { printable } from '../printable.ts'
+import { aclName } from './acl-codes.ts'
+import { javaAddress } from './java-address.ts'
 
 /** Clients retry denied requests, so an identical denial is logged only once per period. */
 export const PERIOD_MS = 10_000
@@ -26,11 +26,10 @@ export interface Denial {
 /** Logs denials in the format of Apache Kafka's `kafka.authorizer.logger`. */
 export class DenialLog {
   readonly #denials: LogRateLimiter
+  private readonly logger: Logger
 
-  constructor(
-    private readonly logger: Logger,
-    clock: Clock,
-  ) {
+  constructor(logger: Logger, clock: Clock) {
+    this.logger = logger
     this.#denials = new LogRateLimiter(clock, { periodMs: PERIOD_MS, maxMessages: MAX_DENIALS })
   }
 

@@ -1,4 +1,4 @@
-import { addressBytes } from '../../network/client-identity.js'
+import { addressBytes } from '../../network/client-identity.ts'
 
 /**
  * Formats an IP address like Java's `InetAddress.getHostAddress`, which ACL hosts are compared with. IPv6

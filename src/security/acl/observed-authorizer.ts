@@ -1,4 +1,4 @@
-import type { AclOperation, Authorizer, Purpose, ResourceType, Subject } from '../authorizer.js'
+import type { AclOperation, Authorizer, Purpose, ResourceType, Subject } from '../authorizer.ts'
 
 /** Receives each decision on a permission that a request needs. It runs for every partition of Produce and Fetch. */
 export interface DecisionObserver {
@@ -14,11 +14,12 @@ export interface DecisionObserver {
 /** Reports the decisions of another authorizer, except the optional ones. */
 export class ObservedAuthorizer implements Authorizer {
   readonly isEnabled: boolean
+  private readonly inner: Authorizer
+  private readonly observer: DecisionObserver
 
-  constructor(
-    private readonly inner: Authorizer,
-    private readonly observer: DecisionObserver,
-  ) {
+  constructor(inner: Authorizer, observer: DecisionObserver) {
+    this.inner = inner
+    this.observer = observer
     this.isEnabled = inner.isEnabled
   }
 

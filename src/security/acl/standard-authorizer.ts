@@ -3,8 +3,8 @@ import {
   type AclIndex,
   PatternType,
   WILDCARD_RESOURCE,
-} from '../../metadata/acl-index.js'
-import { ErrorCode, KafkaError } from '../../protocol/errors.js'
+} from '../../metadata/acl-index.ts'
+import { ErrorCode, KafkaError } from '../../protocol/errors.ts'
 import {
   AclOperation,
   type Authorizer,
@@ -12,11 +12,11 @@ import {
   type ResourceType,
   type Subject,
   THIS_NODE,
-} from '../authorizer.js'
-import type { AuthorizerSettings } from './authorizer-settings.js'
-import type { Denial } from './denial-log.js'
-import { javaAddress } from './java-address.js'
-import { isInSubnet } from './subnet.js'
+} from '../authorizer.ts'
+import type { AuthorizerSettings } from './authorizer-settings.ts'
+import type { Denial } from './denial-log.ts'
+import { javaAddress } from './java-address.ts'
+import { isInSubnet } from './subnet.ts'
 
 /** Represents a resource that no ACL names. Kafka's `Authorizer` uses the same name. */
 const UNNAMED_RESOURCE = 'hardcode'
@@ -33,8 +33,11 @@ export interface StandardAuthorizerOptions extends AuthorizerSettings {
 /** Authorizes requests with the ACLs in the metadata log (Kafka's `StandardAuthorizer`). */
 export class StandardAuthorizer implements Authorizer {
   readonly isEnabled = true
+  private readonly options: StandardAuthorizerOptions
 
-  constructor(private readonly options: StandardAuthorizerOptions) {}
+  constructor(options: StandardAuthorizerOptions) {
+    this.options = options
+  }
 
   isAllowed(
     subject: Subject,

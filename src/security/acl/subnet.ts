@@ -1,4 +1,4 @@
-import { addressBytes } from '../../network/client-identity.js'
+import { addressBytes } from '../../network/client-identity.ts'
 
 /** A range of IP addresses. */
 interface Subnet {

@@ -6,9 +6,9 @@ import {
   generateKeyPairSync,
   type KeyObject,
   X509Certificate,
-} from '../../env/keys.js'
-import { systemRandom } from '../../env/random.js'
-import { systemClock } from '../../env/time/clock.js'
+} from '../../env/keys.ts'
+import { systemRandom } from '../../env/random.ts'
+import { systemClock } from '../../env/time/clock.ts'
 import {
   authorityExtensions,
   CLIENT_AUTH,
@@ -20,8 +20,8 @@ import {
   SERVER_AUTH,
   signCertificate,
   subjectOf,
-} from '../x509/certificate.js'
-import type { DerValue } from '../x509/der.js'
+} from '../x509/certificate.ts'
+import type { DerValue } from '../x509/der.ts'
 
 /** The validity period of a certificate, in ms since the Unix epoch. */
 export interface Validity {

@@ -1,5 +1,5 @@
-import { type EntityQuotas, QuotaEntityType } from '../../metadata/client-quota.js'
-import { principalParts } from '../../network/principal.js'
+import { type EntityQuotas, QuotaEntityType } from '../../metadata/client-quota.ts'
+import { principalParts } from '../../network/principal.ts'
 
 const { USER, CLIENT_ID, IP } = QuotaEntityType
 

@@ -1,20 +1,20 @@
-import type { Clock } from '../../env/time/clock.js'
-import { monotonicMs } from '../../env/time/machine-time.js'
-import { clientQuotas } from '../../metadata/client-quota.js'
-import type { BrokerConfig } from '../../metadata/config/broker-config.js'
-import type { MetadataDelta } from '../../metadata/delta.js'
-import type { MetadataImage } from '../../metadata/image.js'
-import type { HandlerResponse, RequestContext } from '../../network/handler.js'
-import type { MeasuredRequest, RequestQuotas } from '../../network/quotas.js'
-import { ApiKey } from '../../protocol/api-keys.js'
-import { fetchingReplica } from '../../protocol/fetch-replica.js'
-import type { FetchRequest } from '../../protocol/schema/fetch.js'
-import { isPromise } from '../../util/is-promise.js'
-import { ClientLimits } from './client-limits.js'
-import { ConnectionQuota } from './connection-quota.js'
-import { MutationQuota } from './mutation-quota.js'
-import { RateQuota } from './rate-quota.js'
-import { RequestUsage } from './request-usage.js'
+import type { Clock } from '../../env/time/clock.ts'
+import { monotonicMs } from '../../env/time/machine-time.ts'
+import { clientQuotas } from '../../metadata/client-quota.ts'
+import type { BrokerConfig } from '../../metadata/config/broker-config.ts'
+import type { MetadataDelta } from '../../metadata/delta.ts'
+import type { MetadataImage } from '../../metadata/image.ts'
+import type { HandlerResponse, RequestContext } from '../../network/handler.ts'
+import type { MeasuredRequest, RequestQuotas } from '../../network/quotas.ts'
+import { ApiKey } from '../../protocol/api-keys.ts'
+import { fetchingReplica } from '../../protocol/fetch-replica.ts'
+import type { FetchRequest } from '../../protocol/schema/fetch.ts'
+import { isPromise } from '../../util/is-promise.ts'
+import { ClientLimits } from './client-limits.ts'
+import { ConnectionQuota } from './connection-quota.ts'
+import { MutationQuota } from './mutation-quota.ts'
+import { RateQuota } from './rate-quota.ts'
+import { RequestUsage } from './request-usage.ts'
 
 /** A node's client quotas and their usage (Kafka's `QuotaManagers`). */
 export class ClientQuotas implements RequestQuotas {
@@ -26,17 +26,15 @@ export class ClientQuotas implements RequestQuotas {
   readonly connections: ConnectionQuota
   /** Enforced by the active controller. */
   readonly mutations: MutationQuota
+  private readonly stopwatch
 
   /**
    * @param clock the pacing clock
    * @param config the static configuration
    * @param stopwatch the time source for measuring request handling, in ms
    */
-  constructor(
-    clock: Clock,
-    config: BrokerConfig,
-    private readonly stopwatch = monotonicMs,
-  ) {
+  constructor(clock: Clock, config: BrokerConfig, stopwatch = monotonicMs) {
+    this.stopwatch = stopwatch
     const window = {
       samples: config.get('quota.window.num'),
       sampleMs: config.get('quota.window.size.seconds') * 1000,

@@ -12,8 +12,11 @@ interface Usage<Measure> {
 export class ClientUsage<Measure> {
   /** Least recently used first. */
   readonly #clients = new Map<string, Usage<Measure>>()
+  private readonly create: () => Measure
 
-  constructor(private readonly create: () => Measure) {}
+  constructor(create: () => Measure) {
+    this.create = create
+  }
 
   get size(): number {
     return this.#clients.size

@@ -1,8 +1,8 @@
-import { addressOf } from '../../env/net/host.js'
-import type { Clock } from '../../env/time/clock.js'
-import { type EntityQuotas, QuotaEntityType } from '../../metadata/client-quota.js'
-import { type QuotaWindow, SampledRate } from '../../util/sampled-rate.js'
-import { ClientUsage } from './client-usage.js'
+import { addressOf } from '../../env/net/host.ts'
+import type { Clock } from '../../env/time/clock.ts'
+import { type EntityQuotas, QuotaEntityType } from '../../metadata/client-quota.ts'
+import { type QuotaWindow, SampledRate } from '../../util/sampled-rate.ts'
+import { ClientUsage } from './client-usage.ts'
 
 const KEY = 'connection_creation_rate'
 
@@ -11,12 +11,14 @@ export class ConnectionQuota {
   #limits: ReadonlyMap<string, number> = new Map()
   #default: number | undefined
   readonly #usage = new ClientUsage(() => new SampledRate())
+  private readonly clock: Clock
+  private readonly window: QuotaWindow
 
   /** @param clock the pacing clock */
-  constructor(
-    private readonly clock: Clock,
-    private readonly window: QuotaWindow,
-  ) {}
+  constructor(clock: Clock, window: QuotaWindow) {
+    this.clock = clock
+    this.window = window
+  }
 
   /** Replaces the limits. Hosts are resolved asynchronously, so their limits apply after a short delay. */
   set(quotas: Iterable<EntityQuotas>): void {

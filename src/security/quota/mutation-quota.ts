@@ -1,8 +1,8 @@
-import type { Clock } from '../../env/time/clock.js'
-import { ErrorCode, KafkaError } from '../../protocol/errors.js'
-import type { QuotaWindow } from '../../util/sampled-rate.js'
-import { type ClientLimit, NO_LIMITS, type QuotaClient, quotaKeyOf } from './client-limits.js'
-import { ClientUsage } from './client-usage.js'
+import type { Clock } from '../../env/time/clock.ts'
+import { ErrorCode, KafkaError } from '../../protocol/errors.ts'
+import type { QuotaWindow } from '../../util/sampled-rate.ts'
+import { type ClientLimit, NO_LIMITS, type QuotaClient, quotaKeyOf } from './client-limits.ts'
+import { ClientUsage } from './client-usage.ts'
 
 /** The controller mutation quota for one request. */
 export interface Mutations {
@@ -19,12 +19,14 @@ export interface Mutations {
 export class MutationQuota {
   limits = NO_LIMITS
   readonly #usage = new ClientUsage(() => new TokenBucket())
+  private readonly clock: Clock
+  private readonly window: QuotaWindow
 
   /** @param clock the pacing clock */
-  constructor(
-    private readonly clock: Clock,
-    private readonly window: QuotaWindow,
-  ) {}
+  constructor(clock: Clock, window: QuotaWindow) {
+    this.clock = clock
+    this.window = window
+  }
 
   /**
    * @param isStrict whether the client supports THROTTLING_QUOTA_EXCEEDED; others are throttled afterwards
@@ -40,14 +42,25 @@ export class MutationQuota {
 
 class ClientMutations implements Mutations {
   #throttledUntilMs = 0
+  private readonly bucket: TokenBucket
+  private readonly limit: ClientLimit
+  private readonly clock: Clock
+  private readonly window: QuotaWindow
+  private readonly isStrict: boolean
 
   constructor(
-    private readonly bucket: TokenBucket,
-    private readonly limit: ClientLimit,
-    private readonly clock: Clock,
-    private readonly window: QuotaWindow,
-    private readonly isStrict: boolean,
-  ) {}
+    bucket: TokenBucket,
+    limit: ClientLimit,
+    clock: Clock,
+    window: QuotaWindow,
+    isStrict: boolean,
+  ) {
+    this.bucket = bucket
+    this.limit = limit
+    this.clock = clock
+    this.window = window
+    this.isStrict = isStrict
+  }
 
   get pauseMs(): number {
     return Math.max(0, this.#throttledUntilMs - this.clock.monotonicMs())

@@ -1,13 +1,13 @@
-import type { Clock } from '../../env/time/clock.js'
-import { type QuotaWindow, SampledRate } from '../../util/sampled-rate.js'
+import type { Clock } from '../../env/time/clock.ts'
+import { type QuotaWindow, SampledRate } from '../../util/sampled-rate.ts'
 import {
   type ClientLimit,
   NO_LIMITS,
   parseQuotaKey,
   type QuotaClient,
   quotaKeyOf,
-} from './client-limits.js'
-import { ClientUsage } from './client-usage.js'
+} from './client-limits.ts'
+import { ClientUsage } from './client-usage.ts'
 
 /** The window for the average throttle time, as in Kafka's metrics. */
 const THROTTLE_WINDOW: QuotaWindow = { samples: 2, sampleMs: 30_000 }
@@ -43,16 +43,19 @@ export interface QuotaUsage {
 export class RateQuota {
   limits = NO_LIMITS
   readonly #usage = new ClientUsage(() => new Measure())
+  private readonly clock: Clock
+  private readonly window: QuotaWindow
+  private readonly maxThrottleMs
 
   /**
    * @param clock the pacing clock
    * @param maxThrottleMs the maximum throttle time
    */
-  constructor(
-    private readonly clock: Clock,
-    private readonly window: QuotaWindow,
-    private readonly maxThrottleMs = Number.POSITIVE_INFINITY,
-  ) {}
+  constructor(clock: Clock, window: QuotaWindow, maxThrottleMs = Number.POSITIVE_INFINITY) {
+    this.clock = clock
+    this.window = window
+    this.maxThrottleMs = maxThrottleMs
+  }
 
   /** Records usage and returns the throttle time in ms. */
   use(client: QuotaClient, amount: number): number {

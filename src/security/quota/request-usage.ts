@@ -1,8 +1,8 @@
-import type { FetchQuota, RequestContext } from '../../network/handler.js'
-import type { MeasuredRequest } from '../../network/quotas.js'
-import { ApiKey } from '../../protocol/api-keys.js'
-import type { ProduceRequest } from '../../protocol/schema/produce.js'
-import type { RateQuota } from './rate-quota.js'
+import type { FetchQuota, RequestContext } from '../../network/handler.ts'
+import type { MeasuredRequest } from '../../network/quotas.ts'
+import { ApiKey } from '../../protocol/api-keys.ts'
+import type { ProduceRequest } from '../../protocol/schema/produce.ts'
+import type { RateQuota } from './rate-quota.ts'
 
 export interface RequestRates {
   /** In bytes. */
@@ -18,12 +18,14 @@ export class RequestUsage implements FetchQuota {
   readonly #startedMs: number
   #handledMs: number | undefined
   #isSettled = false
+  private readonly rates: RequestRates
+  private readonly measured: MeasuredRequest
+  private readonly stopwatch: () => number
 
-  constructor(
-    private readonly rates: RequestRates,
-    private readonly measured: MeasuredRequest,
-    private readonly stopwatch: () => number,
-  ) {
+  constructor(rates: RequestRates, measured: MeasuredRequest, stopwatch: () => number) {
+    this.rates = rates
+    this.measured = measured
+    this.stopwatch = stopwatch
     this.#startedMs = stopwatch()
   }
 

@@ -1,11 +1,11 @@
-import type { ClientLogin, SaslClientExchange } from '../../client/authentication.js'
-import type { Random } from '../../env/random.js'
-import type { Clock } from '../../env/time/clock.js'
-import { jaasOption, LOGIN_MODULES, type LoginModule } from './jaas-config.js'
-import { initialResponse } from './oauth/initial-response.js'
-import { unsecuredToken } from './oauth/unsecured-token.js'
-import { scramClient } from './scram/client.js'
-import { isScram } from './scram/mechanism.js'
+import type { ClientLogin, SaslClientExchange } from '../../client/authentication.ts'
+import type { Random } from '../../env/random.ts'
+import type { Clock } from '../../env/time/clock.ts'
+import { jaasOption, LOGIN_MODULES, type LoginModule } from './jaas-config.ts'
+import { initialResponse } from './oauth/initial-response.ts'
+import { unsecuredToken } from './oauth/unsecured-token.ts'
+import { scramClient } from './scram/client.ts'
+import { isScram } from './scram/mechanism.ts'
 
 /** The client's acknowledgement that its token was rejected. */
 const ACKNOWLEDGED = Buffer.of(0x01)

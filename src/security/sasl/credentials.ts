@@ -1,6 +1,6 @@
-import type { MetadataImage } from '../../metadata/image.js'
-import { scramKey } from '../../metadata/security-state.js'
-import { ScramMechanism, type ScramMechanismName } from './scram/mechanism.js'
+import type { MetadataImage } from '../../metadata/image.ts'
+import { scramKey } from '../../metadata/security-state.ts'
+import { ScramMechanism, type ScramMechanismName } from './scram/mechanism.ts'
 
 /** A stored SCRAM credential (RFC 5802). It can verify a password but cannot be used to authenticate. */
 export interface ScramCredential {

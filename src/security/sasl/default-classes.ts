@@ -1,4 +1,4 @@
-import { isScram } from './scram/mechanism.js'
+import { isScram } from './scram/mechanism.ts'
 
 const SECURITY = 'org.apache.kafka.common.security'
 const OAUTH = 'oauthbearer.internals'

@@ -37,12 +37,11 @@ export type Disclosure =
 
 /** A failed authentication. Any `cause` has more detail and is only logged. */
 export class SaslError extends Error {
-  constructor(
-    message: string,
-    readonly disclosure: Disclosure,
-    options?: ErrorOptions,
-  ) {
+  readonly disclosure: Disclosure
+
+  constructor(message: string, disclosure: Disclosure, options?: ErrorOptions) {
     super(message, options)
+    this.disclosure = disclosure
     this.name = 'SaslError'
   }
 }

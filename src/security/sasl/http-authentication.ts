@@ -1,14 +1,14 @@
-import type { SaslClientExchange } from '../../client/authentication.js'
-import type { Random } from '../../env/random.js'
+import type { SaslClientExchange } from '../../client/authentication.ts'
+import type { Random } from '../../env/random.ts'
 import {
   type Authenticated,
   authenticationFailed,
   type MechanismServer,
   type SaslError,
-} from './exchange.js'
-import type { SaslServer } from './sasl-server.js'
-import { scramClient } from './scram/client.js'
-import { isScram } from './scram/mechanism.js'
+} from './exchange.ts'
+import type { SaslServer } from './sasl-server.ts'
+import { scramClient } from './scram/client.ts'
+import { isScram } from './scram/mechanism.ts'
 
 const AUTHORIZATION = /^(basic|bearer) +([^\s]+) *$/i
 /** Completes a failed OAUTHBEARER exchange. */

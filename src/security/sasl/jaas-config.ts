@@ -1,5 +1,5 @@
-import { ConfigException } from '../../metadata/config/config-exception.js'
-import { END, JavaTokenizer } from './java-tokenizer.js'
+import { ConfigException } from '../../metadata/config/config-exception.ts'
+import { END, JavaTokenizer } from './java-tokenizer.ts'
 
 export type JaasOptions = ReadonlyMap<string, string>
 

@@ -27,8 +27,11 @@ export class JavaTokenizer {
   /** The text of a word or quoted string. */
   text: string | undefined
   #at = 0
+  private readonly source: string
 
-  constructor(private readonly source: string) {}
+  constructor(source: string) {
+    this.source = source
+  }
 
   /** Advances to the next token and returns its kind. */
   next(): string {

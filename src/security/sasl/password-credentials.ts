@@ -1,7 +1,7 @@
-import type { Random } from '../../env/random.js'
-import type { CredentialSource, ScramCredential } from './credentials.js'
-import { scramCredential } from './scram/formulas.js'
-import { ScramMechanism, type ScramMechanismName } from './scram/mechanism.js'
+import type { Random } from '../../env/random.ts'
+import type { CredentialSource, ScramCredential } from './credentials.ts'
+import { scramCredential } from './scram/formulas.ts'
+import { ScramMechanism, type ScramMechanismName } from './scram/mechanism.ts'
 
 const SALT_BYTES = 16
 

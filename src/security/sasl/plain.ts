@@ -1,10 +1,10 @@
-import { isSameSecret } from '../../env/secret.js'
+import { isSameSecret } from '../../env/secret.ts'
 import {
   type Authenticated,
   authenticationFailed,
   type MechanismServer,
   NO_TOKEN,
-} from './exchange.js'
+} from './exchange.ts'
 
 const TOKENS = 3
 

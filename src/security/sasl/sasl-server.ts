@@ -1,23 +1,23 @@
-import { LogRateLimiter } from '../../env/log-rate-limiter.js'
-import type { Logger } from '../../env/logger.js'
-import type { Clock } from '../../env/time/clock.js'
-import { CLOSE, type Reply, type RequestDispatcher } from '../../network/dispatcher.js'
+import { LogRateLimiter } from '../../env/log-rate-limiter.ts'
+import type { Logger } from '../../env/logger.ts'
+import type { Clock } from '../../env/time/clock.ts'
+import { CLOSE, type Reply, type RequestDispatcher } from '../../network/dispatcher.ts'
 import {
   CLOSE_CONNECTION,
   type HandlerResponse,
   type Peer,
   type PeerLogin,
-} from '../../network/handler.js'
-import { userPrincipal } from '../../network/principal.js'
-import { ApiKey, apiName } from '../../protocol/api-keys.js'
-import { SIZE_BYTES } from '../../protocol/big-endian.js'
-import { ErrorCode, KafkaError } from '../../protocol/errors.js'
-import { bucketsOfCopiedSet, inHashOrder, javaHashCode } from '../../protocol/java/hash.js'
-import { diagnoseSaslFraming } from '../../protocol/mistakes/credentials.js'
-import type { SaslAuthenticateResponse } from '../../protocol/schema/sasl-authenticate.js'
-import type { SaslHandshakeResponse } from '../../protocol/schema/sasl-handshake.js'
-import { isError } from '../../util/realms.js'
-import { printable } from '../printable.js'
+} from '../../network/handler.ts'
+import { userPrincipal } from '../../network/principal.ts'
+import { ApiKey, apiName } from '../../protocol/api-keys.ts'
+import { SIZE_BYTES } from '../../protocol/big-endian.ts'
+import { ErrorCode, KafkaError } from '../../protocol/errors.ts'
+import { bucketsOfCopiedSet, inHashOrder, javaHashCode } from '../../protocol/java/hash.ts'
+import { diagnoseSaslFraming } from '../../protocol/mistakes/credentials.ts'
+import type { SaslAuthenticateResponse } from '../../protocol/schema/sasl-authenticate.ts'
+import type { SaslHandshakeResponse } from '../../protocol/schema/sasl-handshake.ts'
+import { isError } from '../../util/realms.ts'
+import { printable } from '../printable.ts'
 import {
   type Authenticated,
   authenticationFailed,
@@ -28,7 +28,7 @@ import {
   SaslError,
   type SaslExchange,
   type Step,
-} from './exchange.js'
+} from './exchange.ts'
 
 /** At most one failed authentication is logged per period; the others are counted. */
 const LOG_LIMIT = { periodMs: 1000, maxMessages: 1 }
@@ -57,8 +57,10 @@ export class SaslServer {
   /** In the order in which Kafka lists them. */
   readonly mechanismNames: readonly string[]
   readonly #failures: LogRateLimiter
+  readonly options: SaslServerOptions
 
-  constructor(readonly options: SaslServerOptions) {
+  constructor(options: SaslServerOptions) {
+    this.options = options
     this.#failures = new LogRateLimiter(options.clock, LOG_LIMIT)
     const names = [...options.mechanisms.keys()]
     this.mechanismNames = inHashOrder(names, javaHashCode, bucketsOfCopiedSet(names.length))
@@ -153,13 +155,21 @@ export class SaslAuthenticator implements PeerLogin {
   /** Undefined if the session does not expire. */
   #expiresAtMs: number | undefined
   #lastReauthMs = Number.NEGATIVE_INFINITY
+  private readonly server: SaslServer
+  private readonly peer: Peer
+  private readonly dispatcher: () => RequestDispatcher
+  private readonly onAuthenticated: () => void
 
   constructor(
-    private readonly server: SaslServer,
-    private readonly peer: Peer,
-    private readonly dispatcher: () => RequestDispatcher,
-    private readonly onAuthenticated: () => void,
+    server: SaslServer,
+    peer: Peer,
+    dispatcher: () => RequestDispatcher,
+    onAuthenticated: () => void,
   ) {
+    this.server = server
+    this.peer = peer
+    this.dispatcher = dispatcher
+    this.onAuthenticated = onAuthenticated
     peer.login = this
   }
 

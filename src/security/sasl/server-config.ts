@@ -1,32 +1,32 @@
-import type { ClientLogin } from '../../client/authentication.js'
-import { readNamedFile } from '../../env/disk/host-files.js'
-import type { Logger } from '../../env/logger.js'
-import type { Random } from '../../env/random.js'
-import type { Clocks } from '../../env/time/clock.js'
-import type { BrokerConfig } from '../../metadata/config/broker-config.js'
-import { ConfigException } from '../../metadata/config/config-exception.js'
-import { listenerConfig } from '../../metadata/config/listener-config.js'
-import { textOrLatin1 } from '../../util/text.js'
-import { clientLogin } from './client-login.js'
-import type { CredentialSource } from './credentials.js'
-import { isDefaultClass } from './default-classes.js'
-import type { MechanismServer, Step } from './exchange.js'
-import { IAM_MECHANISMS, IAM_USERS, type IamUsers, parseIamUsers } from './iam/users.js'
+import type { ClientLogin } from '../../client/authentication.ts'
+import { readNamedFile } from '../../env/disk/host-files.ts'
+import type { Logger } from '../../env/logger.ts'
+import type { Random } from '../../env/random.ts'
+import type { Clocks } from '../../env/time/clock.ts'
+import type { BrokerConfig } from '../../metadata/config/broker-config.ts'
+import { ConfigException } from '../../metadata/config/config-exception.ts'
+import { listenerConfig } from '../../metadata/config/listener-config.ts'
+import { textOrLatin1 } from '../../util/text.ts'
+import { clientLogin } from './client-login.ts'
+import type { CredentialSource } from './credentials.ts'
+import { isDefaultClass } from './default-classes.ts'
+import type { MechanismServer, Step } from './exchange.ts'
+import { IAM_MECHANISMS, IAM_USERS, type IamUsers, parseIamUsers } from './iam/users.ts'
 import {
   jaasOption,
   LOGIN_MODULES,
   type LoginModule,
   parseJaasConfig,
   parseJaasFile,
-} from './jaas-config.js'
-import { oauthServer } from './oauth/server.js'
-import { signedValidator } from './oauth/signed-validator.js'
-import { tokenRetriever, withPreviousToken } from './oauth/token-retriever.js'
-import { unsecuredValidator } from './oauth/unsecured-validator.js'
-import { plainServer } from './plain.js'
-import { type EnabledMechanism, SaslServer } from './sasl-server.js'
-import { isScram } from './scram/mechanism.js'
-import { scramServer } from './scram/server.js'
+} from './jaas-config.ts'
+import { oauthServer } from './oauth/server.ts'
+import { signedValidator } from './oauth/signed-validator.ts'
+import { tokenRetriever, withPreviousToken } from './oauth/token-retriever.ts'
+import { unsecuredValidator } from './oauth/unsecured-validator.ts'
+import { plainServer } from './plain.ts'
+import { type EnabledMechanism, SaslServer } from './sasl-server.ts'
+import { isScram } from './scram/mechanism.ts'
+import { scramServer } from './scram/server.ts'
 
 const SECTION = 'KafkaServer'
 const JAAS_CONFIG = 'sasl.jaas.config'
@@ -130,7 +130,7 @@ function iamServer(
 ): MechanismServer {
   const now = () => clocks.pacing.now()
   const next = async (message: Buffer): Promise<Step> => {
-    const { iamExchange } = await import('./iam/exchange.js')
+    const { iamExchange } = await import('./iam/exchange.ts')
     return iamExchange(mechanism, { users, now, random }).next(message)
   }
   return { begin: () => ({ next }) }

@@ -1,7 +1,7 @@
-import { X509Certificate } from '../../env/keys.js'
-import { rootCertificates } from '../../env/net/tls.js'
-import { extendedKeyUsageOf, SERVER_AUTH } from '../x509/certificate.js'
-import { subjectName } from './distinguished-name.js'
+import { X509Certificate } from '../../env/keys.ts'
+import { rootCertificates } from '../../env/net/tls.ts'
+import { extendedKeyUsageOf, SERVER_AUTH } from '../x509/certificate.ts'
+import { subjectName } from './distinguished-name.ts'
 
 /**
  * Returns why a server certificate is not trusted, or undefined if it is.

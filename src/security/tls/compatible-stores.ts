@@ -1,9 +1,9 @@
-import { X509Certificate } from '../../env/keys.js'
-import { ConfigException } from '../../metadata/config/config-exception.js'
-import type { ListenerConfig } from '../../metadata/config/listener-config.js'
-import type { ConfiguredStores } from './configured-stores.js'
-import { subjectName } from './distinguished-name.js'
-import type { KeyStore } from './stores/key-store.js'
+import { X509Certificate } from '../../env/keys.ts'
+import { ConfigException } from '../../metadata/config/config-exception.ts'
+import type { ListenerConfig } from '../../metadata/config/listener-config.ts'
+import type { ConfiguredStores } from './configured-stores.ts'
+import { subjectName } from './distinguished-name.ts'
+import type { KeyStore } from './stores/key-store.ts'
 
 /**
  * Validates new stores for a running listener (Kafka's `SslFactory`), so that existing clients still

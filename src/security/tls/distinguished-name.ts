@@ -1,6 +1,6 @@
 import asn1 from 'node-forge/lib/asn1.js'
-import { subjectOf } from '../x509/certificate.js'
-import { type DerValue, encode, itemsOf } from '../x509/der.js'
+import { subjectOf } from '../x509/certificate.ts'
+import { type DerValue, encode, itemsOf } from '../x509/der.ts'
 
 /** The attributes that RFC 2253 names. All others are written as OIDs. */
 const NAMES: Readonly<Record<string, string>> = {

@@ -1,4 +1,4 @@
-import { ConfigException } from '../../metadata/config/config-exception.js'
+import { ConfigException } from '../../metadata/config/config-exception.ts'
 
 /** Kafka's syntax for `ssl.principal.mapping.rules`: `DEFAULT`, or `RULE:pattern/replacement/[LU]`. */
 const RULE = String.raw`(DEFAULT)|RULE:((?:\\.|[^\\/])*)/((?:\\.|[^\\/])*)/([LU]?).*?|(.*?)`

@@ -1,16 +1,16 @@
-import { type KeyObject, noRenegotiation, X509Certificate } from '../../env/keys.js'
+import { type KeyObject, noRenegotiation, X509Certificate } from '../../env/keys.ts'
 import {
   createSecureContext,
   DEFAULT_CIPHERS,
   type SecureContext,
   type SecureContextOptions,
   type SecureVersion,
-} from '../../env/net/tls.js'
-import { RUNTIME } from '../../env/process/runtime.js'
-import { ConfigException } from '../../metadata/config/config-exception.js'
-import { bucketsOfGrownMap, inHashOrder, javaHashCode } from '../../protocol/java/hash.js'
-import type { ConfiguredStores, TlsSettings } from './configured-stores.js'
-import type { KeyEntry, KeyStore } from './stores/key-store.js'
+} from '../../env/net/tls.ts'
+import { RUNTIME } from '../../env/process/runtime.ts'
+import { ConfigException } from '../../metadata/config/config-exception.ts'
+import { bucketsOfGrownMap, inHashOrder, javaHashCode } from '../../protocol/java/hash.ts'
+import type { ConfiguredStores, TlsSettings } from './configured-stores.ts'
+import type { KeyEntry, KeyStore } from './stores/key-store.ts'
 
 const VERSIONS = ['TLSv1.2', 'TLSv1.3'] as const satisfies SecureVersion[]
 /** Java accepts these in the configuration but never negotiates them. */

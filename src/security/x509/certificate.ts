@@ -1,5 +1,5 @@
-import { createHash } from '../../env/crypto.js'
-import { type KeyObject, sign } from '../../env/keys.js'
+import { createHash } from '../../env/crypto.ts'
+import { type KeyObject, sign } from '../../env/keys.ts'
 import {
   bits,
   bool,
@@ -16,7 +16,7 @@ import {
   tagged,
   time,
   utf8,
-} from './der.js'
+} from './der.ts'
 
 /** A public key as SubjectPublicKeyInfo, in DER. */
 export type PublicKey = Buffer

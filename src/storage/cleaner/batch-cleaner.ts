@@ -1,4 +1,4 @@
-import type { Job } from '../../env/threads/executor.js'
+import type { Job } from '../../env/threads/executor.ts'
 import {
   attributesOf,
   baseOffset,
@@ -24,18 +24,18 @@ import {
   TimestampType,
   timestampType,
   writeHeader,
-} from '../../protocol/records/batch.js'
-import { compress, compressStream } from '../../protocol/records/compression.js'
-import { rewriteRecords } from '../../protocol/records/recompression.js'
-import { RecordCursor, type RecordOutline } from '../../protocol/records/record-scan.js'
+} from '../../protocol/records/batch.ts'
+import { compress, compressStream } from '../../protocol/records/compression.ts'
+import { rewriteRecords } from '../../protocol/records/recompression.ts'
+import { RecordCursor, type RecordOutline } from '../../protocol/records/record-scan.ts'
 import {
   sizeOfVarint,
   sizeOfVarlong,
   writeVarint,
   writeVarlong,
-} from '../../protocol/records/varint.js'
-import { type Key, scanKeys } from './key-hash.js'
-import { OffsetMap } from './offset-map.js'
+} from '../../protocol/records/varint.ts'
+import { type Key, scanKeys } from './key-hash.ts'
+import { OffsetMap } from './offset-map.ts'
 
 /** Flags that a batch's header and the earlier batches determine. */
 export const BatchFlag = {
@@ -113,13 +113,16 @@ class BatchFilter {
   #hasTombstones = false
   #firstTimestamp = NO_TIMESTAMP
   #maxTimestamp = Number.NEGATIVE_INFINITY
+  private readonly batch: Buffer
+  private readonly flags: number
+  private readonly map: OffsetMap
+  private readonly rules: BatchesToClean
 
-  constructor(
-    private readonly batch: Buffer,
-    private readonly flags: number,
-    private readonly map: OffsetMap,
-    private readonly rules: BatchesToClean,
-  ) {
+  constructor(batch: Buffer, flags: number, map: OffsetMap, rules: BatchesToClean) {
+    this.batch = batch
+    this.flags = flags
+    this.map = map
+    this.rules = rules
     this.#isMarker = isControl(batch, 0)
     this.#horizonMs = deleteHorizonMs(batch, 0)
     this.#isPastHorizon = this.#horizonMs !== undefined && this.#horizonMs <= rules.nowMs

@@ -1,7 +1,7 @@
-import { isTransactional, lastOffset, producerId } from '../../protocol/records/batch.js'
-import { ControlRecordType, controlRecordType } from '../../protocol/records/control-records.js'
-import { type LogRecord, recordsOf } from '../../protocol/records/record.js'
-import type { AbortedTxn } from '../index/transaction-index.js'
+import { isTransactional, lastOffset, producerId } from '../../protocol/records/batch.ts'
+import { ControlRecordType, controlRecordType } from '../../protocol/records/control-records.ts'
+import { type LogRecord, recordsOf } from '../../protocol/records/record.ts'
+import type { AbortedTxn } from '../index/transaction-index.ts'
 
 /** An aborted transaction whose marker the cleaner has not reached yet. */
 interface OngoingAbort {
@@ -20,9 +20,12 @@ export class CleanedTransactions {
   readonly #aborting = new Map<number, OngoingAbort>()
   /** Aborted transactions that start later in the log, in descending order. */
   #ahead: AbortedTxn[] = []
+  private readonly keepAborted: (txn: AbortedTxn) => void
 
   /** @param keepAborted called for each transaction whose abort marker is still needed */
-  constructor(private readonly keepAborted: (txn: AbortedTxn) => void = () => {}) {}
+  constructor(keepAborted: (txn: AbortedTxn) => void = () => {}) {
+    this.keepAborted = keepAborted
+  }
 
   /** Adds aborted transactions that overlap the next batches. */
   add(transactions: readonly AbortedTxn[]): void {

@@ -1,7 +1,7 @@
-import type { Disk } from '../../env/disk/disk.js'
-import type { Clock } from '../../env/time/clock.js'
-import { yieldToEventLoop } from '../../env/time/scheduler.js'
-import type { CleanerConfig } from './cleaner-config.js'
+import type { Disk } from '../../env/disk/disk.ts'
+import type { Clock } from '../../env/time/clock.ts'
+import { yieldToEventLoop } from '../../env/time/scheduler.ts'
+import type { CleanerConfig } from './cleaner-config.ts'
 
 /** Interval in ms at which the I/O rate is checked. */
 const THROTTLE_CHECK_MS = 300
@@ -20,12 +20,14 @@ export class CleanerThrottler {
   #periodBytes = 0
   #isStopped = false
   #endWait: (() => void) | undefined
+  private readonly disk: Disk
+  private readonly clock: Clock
+  private readonly config: () => CleanerConfig
 
-  constructor(
-    private readonly disk: Disk,
-    private readonly clock: Clock,
-    private readonly config: () => CleanerConfig,
-  ) {
+  constructor(disk: Disk, clock: Clock, config: () => CleanerConfig) {
+    this.disk = disk
+    this.clock = clock
+    this.config = config
     this.#periodStartMs = clock.monotonicMs()
   }
 

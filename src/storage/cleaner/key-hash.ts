@@ -1,16 +1,19 @@
-import { createHash } from '../../env/crypto.js'
+import { createHash } from '../../env/crypto.ts'
 import {
   ContentReader,
   type RecordOutline,
   scanRecords,
-} from '../../protocol/records/record-scan.js'
+} from '../../protocol/records/record-scan.ts'
 
 /** The MD5 hash of a key that is not held in memory. */
 export class KeyDigest {
   /** Makes a digest usable where a key's length is the default end position. */
   readonly length = 0
+  readonly md5: Buffer
 
-  constructor(readonly md5: Buffer) {}
+  constructor(md5: Buffer) {
+    this.md5 = md5
+  }
 }
 
 /** Bytes that contain a key, or the key's digest. */

@@ -1,8 +1,8 @@
-import type { Job } from '../../env/threads/executor.js'
-import { baseOffset, batchAt, batchesOf, lastOffset } from '../../protocol/records/batch.js'
-import { RecordCursor, type RecordOutline } from '../../protocol/records/record-scan.js'
-import { type Key, scanKeys } from './key-hash.js'
-import { OffsetMap } from './offset-map.js'
+import type { Job } from '../../env/threads/executor.ts'
+import { baseOffset, batchAt, batchesOf, lastOffset } from '../../protocol/records/batch.ts'
+import { RecordCursor, type RecordOutline } from '../../protocol/records/record-scan.ts'
+import { type Key, scanKeys } from './key-hash.ts'
+import { OffsetMap } from './offset-map.ts'
 
 interface KeysToNote {
   /** Complete batches. */

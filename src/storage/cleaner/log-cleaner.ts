@@ -1,13 +1,13 @@
-import { DiskError } from '../../env/disk/disk.js'
-import { ExecutorFullError } from '../../env/threads/executor.js'
-import type { Clocks, Timer } from '../../env/time/clock.js'
-import { visitLogs } from '../directories/log-maintenance.js'
-import type { LogContext } from '../log/log-context.js'
-import type { PartitionLog } from '../log/partition-log.js'
-import type { CleanerConfig } from './cleaner-config.js'
-import { CleanerThrottler, CleaningAborted } from './cleaner-throttler.js'
-import { LogCompaction } from './log-compaction.js'
-import { type CleanableRange, cleanableRange, isWorthCleaning } from './log-to-clean.js'
+import { DiskError } from '../../env/disk/disk.ts'
+import { ExecutorFullError } from '../../env/threads/executor.ts'
+import type { Clocks, Timer } from '../../env/time/clock.ts'
+import { visitLogs } from '../directories/log-maintenance.ts'
+import type { LogContext } from '../log/log-context.ts'
+import type { PartitionLog } from '../log/partition-log.ts'
+import type { CleanerConfig } from './cleaner-config.ts'
+import { CleanerThrottler, CleaningAborted } from './cleaner-throttler.ts'
+import { LogCompaction } from './log-compaction.ts'
+import { type CleanableRange, cleanableRange, isWorthCleaning } from './log-to-clean.ts'
 
 /** The log manager operations that {@link LogCleaner} needs. */
 export interface CleanerOwner {
@@ -31,13 +31,21 @@ export class LogCleaner {
   readonly #uncleanable = new WeakSet<PartitionLog>()
   #timer: Timer | undefined
   #round: Promise<void> | undefined
+  private readonly context: LogContext
+  private readonly clocks: Clocks
+  private readonly config: () => CleanerConfig
+  private readonly owner: CleanerOwner
 
   constructor(
-    private readonly context: LogContext,
-    private readonly clocks: Clocks,
-    private readonly config: () => CleanerConfig,
-    private readonly owner: CleanerOwner,
+    context: LogContext,
+    clocks: Clocks,
+    config: () => CleanerConfig,
+    owner: CleanerOwner,
   ) {
+    this.context = context
+    this.clocks = clocks
+    this.config = config
+    this.owner = owner
     this.#pace = new CleanerThrottler(context.disk, clocks.pacing, config)
   }
 

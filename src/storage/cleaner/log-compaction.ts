@@ -1,4 +1,4 @@
-import { type Executor, inlineExecutor, type Job } from '../../env/threads/executor.js'
+import { type Executor, inlineExecutor, type Job } from '../../env/threads/executor.ts'
 import {
   batchesOf,
   CompressionType,
@@ -8,24 +8,24 @@ import {
   lastOffset,
   producerEpoch,
   producerId,
-} from '../../protocol/records/batch.js'
-import { completed } from '../../util/completed.js'
-import { CLEANED_SUFFIX } from '../file-names.js'
-import type { AbortedTxn } from '../index/transaction-index.js'
-import type { LogConfig } from '../log/log-config.js'
-import type { LogContext } from '../log/log-context.js'
-import { collectAbortedTxns, isSliceEnd } from '../log/log-segments.js'
-import type { PartitionLog } from '../log/partition-log.js'
-import type { LastRecord } from '../producer/producer-state.js'
-import { LogSegment } from '../segment/segment.js'
-import { type BatchesToClean, BatchFlag, cleanBatches } from './batch-cleaner.js'
-import { CleanedTransactions } from './cleaned-transactions.js'
-import type { CleanerConfig } from './cleaner-config.js'
-import { type CleanerThrottler, CleaningAborted } from './cleaner-throttler.js'
-import { noteKeys } from './key-notes.js'
-import { type CleanableRange, segmentsBetween } from './log-to-clean.js'
-import { BYTES_PER_KEY, offsetTable } from './offset-map.js'
-import { chunksOf } from './segment-chunks.js'
+} from '../../protocol/records/batch.ts'
+import { completed } from '../../util/completed.ts'
+import { CLEANED_SUFFIX } from '../file-names.ts'
+import type { AbortedTxn } from '../index/transaction-index.ts'
+import type { LogConfig } from '../log/log-config.ts'
+import type { LogContext } from '../log/log-context.ts'
+import { collectAbortedTxns, isSliceEnd } from '../log/log-segments.ts'
+import type { PartitionLog } from '../log/partition-log.ts'
+import type { LastRecord } from '../producer/producer-state.ts'
+import { LogSegment } from '../segment/segment.ts'
+import { type BatchesToClean, BatchFlag, cleanBatches } from './batch-cleaner.ts'
+import { CleanedTransactions } from './cleaned-transactions.ts'
+import type { CleanerConfig } from './cleaner-config.ts'
+import { type CleanerThrottler, CleaningAborted } from './cleaner-throttler.ts'
+import { noteKeys } from './key-notes.ts'
+import { type CleanableRange, segmentsBetween } from './log-to-clean.ts'
+import { BYTES_PER_KEY, offsetTable } from './offset-map.ts'
+import { chunksOf } from './segment-chunks.ts'
 
 /** Chunks up to this size are processed inline, which avoids starting a worker thread and its memory. */
 const MAX_INLINE_BYTES = 16 * 1024
@@ -59,14 +59,22 @@ export class LogCompaction {
   readonly #truncations: number
   /** The segments that are being read. */
   #reading: readonly LogSegment[] = []
+  private readonly context: LogContext
+  private readonly log: PartitionLog
+  private readonly range: CleanableRange
+  private readonly pace: CleanerThrottler
 
   constructor(
-    private readonly context: LogContext,
-    private readonly log: PartitionLog,
-    private readonly range: CleanableRange,
+    context: LogContext,
+    log: PartitionLog,
+    range: CleanableRange,
     config: CleanerConfig,
-    private readonly pace: CleanerThrottler,
+    pace: CleanerThrottler,
   ) {
+    this.context = context
+    this.log = log
+    this.range = range
+    this.pace = pace
     this.#truncations = log.truncations
     this.#chunkBytes = config.ioBufferBytes / 4
     const { firstDirtyOffset, firstUncleanableOffset } = range
@@ -300,13 +308,13 @@ export async function groupSegments(
 /** The cleaned copy of a group of segments. Its files have the suffix `.cleaned` until the swap. */
 export class CleanedSegment {
   readonly segment: LogSegment
+  private readonly context: LogContext
+  private readonly log: PartitionLog
 
   /** Overwrites any file that an earlier cleaning left behind. */
-  constructor(
-    private readonly context: LogContext,
-    private readonly log: PartitionLog,
-    baseOffset: number,
-  ) {
+  constructor(context: LogContext, log: PartitionLog, baseOffset: number) {
+    this.context = context
+    this.log = log
     const { directory } = log
     this.segment = LogSegment.create(context, directory, baseOffset, CLEANED_SUFFIX)
   }

@@ -1,6 +1,6 @@
-import type { LogConfig } from '../log/log-config.js'
-import type { LogSegments } from '../log/log-segments.js'
-import type { LogSegment } from '../segment/segment.js'
+import type { LogConfig } from '../log/log-config.ts'
+import type { LogSegments } from '../log/log-segments.ts'
+import type { LogSegment } from '../segment/segment.ts'
 
 /** The state of a log that determines what can be cleaned. */
 export interface CleanableLog {

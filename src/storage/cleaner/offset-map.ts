@@ -1,4 +1,4 @@
-import { type Key, KeyHash } from './key-hash.js'
+import { type Key, KeyHash } from './key-hash.ts'
 
 /** A slot has four 32-bit words of hash, and the low and high words of the offset. */
 const SLOT_WORDS = 6
@@ -35,17 +35,15 @@ export class OffsetMap {
   readonly #queue = new Int32Array(QUEUE_SLOTS * SLOT_WORDS)
   #queued = 0
   #size: number
+  private readonly firstOffset: number
 
   /**
    * @param table memory from {@link offsetTable}
    * @param firstOffset the lowest offset that will be inserted
    * @param size number of keys already in the table
    */
-  constructor(
-    table: Uint8Array,
-    private readonly firstOffset: number,
-    size = 0,
-  ) {
+  constructor(table: Uint8Array, firstOffset: number, size = 0) {
+    this.firstOffset = firstOffset
     this.slots = table.length / BYTES_PER_KEY
     const { buffer, byteOffset } = table
     this.#words = new Int32Array(buffer, byteOffset, this.slots * SLOT_WORDS)

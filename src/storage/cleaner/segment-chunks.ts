@@ -1,6 +1,6 @@
-import type { DiskFile } from '../../env/disk/disk.js'
-import { batchSize, HEADER_SIZE, nextBatch } from '../../protocol/records/batch.js'
-import type { LogSegment } from '../segment/segment.js'
+import type { DiskFile } from '../../env/disk/disk.ts'
+import { batchSize, HEADER_SIZE, nextBatch } from '../../protocol/records/batch.ts'
+import type { LogSegment } from '../segment/segment.ts'
 
 /**
  * Reads a segment in chunks of complete batches, starting at the batch at position `from`. A chunk exceeds

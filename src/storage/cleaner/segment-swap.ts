@@ -1,7 +1,7 @@
-import { SWAP_SUFFIX } from '../file-names.js'
-import type { LogFiles } from '../log/log-files.js'
-import { isSliceEnd } from '../log/log-segments.js'
-import type { LogSegment } from '../segment/segment.js'
+import { SWAP_SUFFIX } from '../file-names.ts'
+import type { LogFiles } from '../log/log-files.ts'
+import { isSliceEnd } from '../log/log-segments.ts'
+import type { LogSegment } from '../segment/segment.ts'
 
 /** Returns whether these are consecutive, inactive segments of the log. */
 export function canBeReplaced({ segments }: LogFiles, old: readonly LogSegment[]): boolean {

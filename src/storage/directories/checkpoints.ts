@@ -1,14 +1,14 @@
-import type { Disk } from '../../env/disk/disk.js'
-import type { TopicPartition } from '../../protocol/topic-partition.js'
+import type { Disk } from '../../env/disk/disk.ts'
+import type { TopicPartition } from '../../protocol/topic-partition.ts'
 import {
   CLEANER_OFFSET_FILE,
   HIGH_WATERMARK_FILE,
   LOG_START_FILE,
   RECOVERY_POINT_FILE,
   REMOVAL_MARKER_FILE,
-} from '../file-names.js'
-import type { PartitionLog } from '../log/partition-log.js'
-import { type CheckpointEntry, OffsetCheckpoint } from './offset-checkpoint.js'
+} from '../file-names.ts'
+import type { PartitionLog } from '../log/partition-log.ts'
+import { type CheckpointEntry, OffsetCheckpoint } from './offset-checkpoint.ts'
 
 const ALL_KINDS = ['recoveryPoint', 'logStartOffset', 'highWatermark', 'cleanedTo'] as const
 
@@ -24,12 +24,14 @@ export class Checkpoints {
   readonly #markerPath: string
   /** Number of listed logs that this process has removed. */
   #removals = 0
+  private readonly disk: Disk
+  private readonly directory: string
+  private readonly logs: ReadonlySet<PartitionLog>
 
-  constructor(
-    private readonly disk: Disk,
-    private readonly directory: string,
-    private readonly logs: ReadonlySet<PartitionLog>,
-  ) {
+  constructor(disk: Disk, directory: string, logs: ReadonlySet<PartitionLog>) {
+    this.disk = disk
+    this.directory = directory
+    this.logs = logs
     this.#markerPath = `${directory}/${REMOVAL_MARKER_FILE}`
     this.files = {
       recoveryPoint: new OffsetCheckpoint(disk, `${directory}/${RECOVERY_POINT_FILE}`),

@@ -1,5 +1,5 @@
-import type { Disk } from '../../env/disk/disk.js'
-import { CLEAN_SHUTDOWN_FILE } from '../file-names.js'
+import type { Disk } from '../../env/disk/disk.ts'
+import { CLEAN_SHUTDOWN_FILE } from '../file-names.ts'
 
 const FORMAT_VERSION = 0
 export const UNKNOWN_BROKER_EPOCH = -1
@@ -10,11 +10,12 @@ export const UNKNOWN_BROKER_EPOCH = -1
  */
 export class CleanShutdownFile {
   readonly path: string
+  private readonly disk: Disk
+  private readonly directory: string
 
-  constructor(
-    private readonly disk: Disk,
-    private readonly directory: string,
-  ) {
+  constructor(disk: Disk, directory: string) {
+    this.disk = disk
+    this.directory = directory
     this.path = `${directory}/${CLEAN_SHUTDOWN_FILE}`
   }
 

@@ -1,11 +1,11 @@
-import type { Disk, DiskLock } from '../../env/disk/disk.js'
-import type { TopicPartition } from '../../protocol/topic-partition.js'
-import { logDirectoryName, META_PROPERTIES_FILE } from '../file-names.js'
-import type { LogDirectory } from '../log/log.js'
-import type { PartitionLog } from '../log/partition-log.js'
-import { Checkpoints } from './checkpoints.js'
-import { CleanShutdownFile } from './clean-shutdown.js'
-import type { UnformattedDirectory } from './unformatted-directory.js'
+import type { Disk, DiskLock } from '../../env/disk/disk.ts'
+import type { TopicPartition } from '../../protocol/topic-partition.ts'
+import { logDirectoryName, META_PROPERTIES_FILE } from '../file-names.ts'
+import type { LogDirectory } from '../log/log.ts'
+import type { PartitionLog } from '../log/partition-log.ts'
+import { Checkpoints } from './checkpoints.ts'
+import { CleanShutdownFile } from './clean-shutdown.ts'
+import type { UnformattedDirectory } from './unformatted-directory.ts'
 
 /** The ID of a directory whose own ID cannot be read (Kafka's `DirectoryId.LOST`). */
 export const LOST_DIRECTORY_ID = 'AAAAAAAAAAAAAAAAAAAAAg'
@@ -25,17 +25,29 @@ export class DataDirectory implements LogDirectory {
   onLost: (error: Error) => void = () => {}
   readonly cleanShutdown: CleanShutdownFile
   readonly checkpoints: Checkpoints
+  readonly path: string
+  readonly directoryId: string
+  readonly hadCleanShutdown: boolean
+  private readonly lock: DiskLock | undefined
+  readonly isCaseInsensitive: boolean
+  /** The earlier state of a directory that this process has formatted. */
+  readonly unformatted: UnformattedDirectory | undefined
 
   constructor(
     disk: Disk,
-    readonly path: string,
-    readonly directoryId: string,
-    readonly hadCleanShutdown: boolean,
-    private readonly lock: DiskLock | undefined,
-    readonly isCaseInsensitive: boolean = false,
-    /** The earlier state of a directory that this process has formatted. */
-    readonly unformatted: UnformattedDirectory | undefined = undefined,
+    path: string,
+    directoryId: string,
+    hadCleanShutdown: boolean,
+    lock: DiskLock | undefined,
+    isCaseInsensitive: boolean = false,
+    unformatted: UnformattedDirectory | undefined = undefined,
   ) {
+    this.path = path
+    this.directoryId = directoryId
+    this.hadCleanShutdown = hadCleanShutdown
+    this.lock = lock
+    this.isCaseInsensitive = isCaseInsensitive
+    this.unformatted = unformatted
     this.cleanShutdown = new CleanShutdownFile(disk, path)
     this.checkpoints = new Checkpoints(disk, path, this.logs)
     lock?.guard?.(META_PROPERTIES_FILE, (error) => this.onLost(error))

@@ -11,7 +11,7 @@ import {
   diskError,
   type FileRegions,
   type RenameOptions,
-} from '../../env/disk/disk.js'
+} from '../../env/disk/disk.ts'
 
 interface Change {
   readonly apply: () => void
@@ -27,12 +27,14 @@ export class DeferredDisk implements Disk {
   /** Undefined once all queued changes have been applied. */
   #queue: Change[] | undefined = []
   #failure: DiskError | undefined
+  private readonly disk: Disk
+  private readonly onError: (error: DiskError) => void
 
   /** @param onError called if a queued change without a callback fails */
-  constructor(
-    private readonly disk: Disk,
-    private readonly onError: (error: DiskError) => void,
-  ) {}
+  constructor(disk: Disk, onError: (error: DiskError) => void) {
+    this.disk = disk
+    this.onError = onError
+  }
 
   /** Applies the queued changes in order. Later ones go directly to the disk. */
   resume(): void {
@@ -138,12 +140,12 @@ export class DeferredDisk implements Disk {
 /** A file that is empty until its disk resumes. */
 class DeferredFile implements DiskFile {
   #file: DiskFile | undefined
+  readonly path: string
+  private readonly disk: DeferredDisk
 
-  constructor(
-    readonly path: string,
-    private readonly disk: DeferredDisk,
-    open: () => DiskFile,
-  ) {
+  constructor(path: string, disk: DeferredDisk, open: () => DiskFile) {
+    this.path = path
+    this.disk = disk
     disk.submit(() => {
       this.#file = open()
     })

@@ -1,12 +1,12 @@
-import { DiskError } from '../../env/disk/disk.js'
-import { yieldToEventLoop } from '../../env/time/scheduler.js'
-import { logDirectoryName } from '../file-names.js'
-import type { LogConfig } from '../log/log-config.js'
-import type { LogContext } from '../log/log-context.js'
-import { type LogOrigin, openPartitionLog } from '../log/open-partition-log.js'
-import type { PartitionLog } from '../log/partition-log.js'
-import type { DataDirectory } from './data-directory.js'
-import type { FoundLog } from './found-logs.js'
+import { DiskError } from '../../env/disk/disk.ts'
+import { yieldToEventLoop } from '../../env/time/scheduler.ts'
+import { logDirectoryName } from '../file-names.ts'
+import type { LogConfig } from '../log/log-config.ts'
+import type { LogContext } from '../log/log-context.ts'
+import { type LogOrigin, openPartitionLog } from '../log/open-partition-log.ts'
+import type { PartitionLog } from '../log/partition-log.ts'
+import type { DataDirectory } from './data-directory.ts'
+import type { FoundLog } from './found-logs.ts'
 
 /** Interval in ms between progress messages. */
 const PROGRESS_INTERVAL_MS = 5000

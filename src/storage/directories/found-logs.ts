@@ -1,7 +1,7 @@
-import type { Disk } from '../../env/disk/disk.js'
-import { yieldToEventLoop } from '../../env/time/scheduler.js'
-import { METADATA_TOPIC } from '../../protocol/metadata-topic.js'
-import type { TopicPartition } from '../../protocol/topic-partition.js'
+import type { Disk } from '../../env/disk/disk.ts'
+import { yieldToEventLoop } from '../../env/time/scheduler.ts'
+import { METADATA_TOPIC } from '../../protocol/metadata-topic.ts'
+import type { TopicPartition } from '../../protocol/topic-partition.ts'
 import {
   isDeletedDirectoryName,
   META_PROPERTIES_FILE,
@@ -9,12 +9,12 @@ import {
   parseFutureDirectoryName,
   parseLogDirectoryName,
   STRAY_DIRECTORY_SUFFIX,
-} from '../file-names.js'
-import type { LogContext } from '../log/log-context.js'
-import { decodePartitionMetadata } from '../log/log-files.js'
-import { describeStrayRemedies } from '../log/stray-directory.js'
-import type { DataDirectory } from './data-directory.js'
-import { linkedLogFiles } from './log-removal.js'
+} from '../file-names.ts'
+import type { LogContext } from '../log/log-context.ts'
+import { decodePartitionMetadata } from '../log/log-files.ts'
+import { describeStrayRemedies } from '../log/stray-directory.ts'
+import type { DataDirectory } from './data-directory.ts'
+import { linkedLogFiles } from './log-removal.ts'
 
 /** Number of logs to identify between two yields to the event loop. */
 const LOGS_PER_TURN = 64

@@ -1,10 +1,10 @@
-import { ErrorCode, KafkaError } from '../../protocol/errors.js'
-import type { TopicPartition } from '../../protocol/topic-partition.js'
-import { logDirectoryName } from '../file-names.js'
-import type { Log, LogDirectory, NewLogOptions } from '../log/log.js'
-import type { PartitionLog } from '../log/partition-log.js'
-import type { DataDirectory } from './data-directory.js'
-import type { LogRemoval } from './log-removal.js'
+import { ErrorCode, KafkaError } from '../../protocol/errors.ts'
+import type { TopicPartition } from '../../protocol/topic-partition.ts'
+import { logDirectoryName } from '../file-names.ts'
+import type { Log, LogDirectory, NewLogOptions } from '../log/log.ts'
+import type { PartitionLog } from '../log/partition-log.ts'
+import type { DataDirectory } from './data-directory.ts'
+import type { LogRemoval } from './log-removal.ts'
 
 /** The log manager operations that {@link FutureLogs} needs. */
 export interface FutureLogsOwner {
@@ -26,8 +26,11 @@ export interface FutureLogsOwner {
 export class FutureLogs {
   /** Future logs by partition name. */
   readonly #logs = new Map<string, PartitionLog>()
+  private readonly owner: FutureLogsOwner
 
-  constructor(private readonly owner: FutureLogsOwner) {}
+  constructor(owner: FutureLogsOwner) {
+    this.owner = owner
+  }
 
   all(): Iterable<Log> {
     return this.#logs.values()

@@ -1,6 +1,6 @@
-import type { Disk } from '../../env/disk/disk.js'
-import { logDirectoryName, parseFutureDirectoryName } from '../file-names.js'
-import type { DataDirectory } from './data-directory.js'
+import type { Disk } from '../../env/disk/disk.ts'
+import { logDirectoryName, parseFutureDirectoryName } from '../file-names.ts'
+import type { DataDirectory } from './data-directory.ts'
 
 /** The partition directories of a node before it opens its logs, by names such as `orders-0`. */
 export interface LogInventory {

@@ -1,6 +1,6 @@
-import { runInSlices, type Slices } from '../../env/time/scheduler.js'
-import type { LogContext } from '../log/log-context.js'
-import type { PartitionLog } from '../log/partition-log.js'
+import { runInSlices, type Slices } from '../../env/time/scheduler.ts'
+import type { LogContext } from '../log/log-context.ts'
+import type { PartitionLog } from '../log/partition-log.ts'
 
 /** Number of idle logs to check before yielding to the event loop. */
 export const LOGS_PER_SLICE = 128

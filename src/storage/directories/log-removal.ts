@@ -1,9 +1,9 @@
-import { type Disk, DiskError } from '../../env/disk/disk.js'
-import { backoffMs, SHARING_TIMEOUT_MS } from '../../env/disk/sharing-retry.js'
-import { type Clock, pause } from '../../env/time/clock.js'
-import { runInSlices, type Slices } from '../../env/time/scheduler.js'
-import { ErrorCode } from '../../protocol/errors.js'
-import type { TopicPartition } from '../../protocol/topic-partition.js'
+import { type Disk, DiskError } from '../../env/disk/disk.ts'
+import { backoffMs, SHARING_TIMEOUT_MS } from '../../env/disk/sharing-retry.ts'
+import { type Clock, pause } from '../../env/time/clock.ts'
+import { runInSlices, type Slices } from '../../env/time/scheduler.ts'
+import { ErrorCode } from '../../protocol/errors.ts'
+import type { TopicPartition } from '../../protocol/topic-partition.ts'
 import {
   deletedDirectoryName,
   LEADER_EPOCH_FILE,
@@ -11,11 +11,11 @@ import {
   offsetOfFile,
   PARTITION_METADATA_FILE,
   uniqueId,
-} from '../file-names.js'
-import type { LogContext } from '../log/log-context.js'
-import type { PartitionLog } from '../log/partition-log.js'
-import type { DataDirectory } from './data-directory.js'
-import { DeferredDisk } from './deferred-disk.js'
+} from '../file-names.ts'
+import type { LogContext } from '../log/log-context.ts'
+import type { PartitionLog } from '../log/partition-log.ts'
+import type { DataDirectory } from './data-directory.ts'
+import { DeferredDisk } from './deferred-disk.ts'
 
 export interface LogRemovalOptions {
   readonly context: LogContext
@@ -81,8 +81,11 @@ export class LogRemoval {
   #running: Promise<void> | undefined
   readonly #toDiscard: Discard[] = []
   #discards = 0
+  private readonly options: LogRemovalOptions
 
-  constructor(private readonly options: LogRemovalOptions) {}
+  constructor(options: LogRemovalOptions) {
+    this.options = options
+  }
 
   /** Resolves when all pending renames are done. */
   async ended(): Promise<void> {

@@ -1,8 +1,8 @@
-import type { Disk } from '../../env/disk/disk.js'
-import type { Logger } from '../../env/logger.js'
-import { ErrorCode, KafkaError } from '../../protocol/errors.js'
-import { memoryFullMessage } from '../../protocol/memory-full.js'
-import type { Log } from '../log/log.js'
+import type { Disk } from '../../env/disk/disk.ts'
+import type { Logger } from '../../env/logger.ts'
+import { ErrorCode, KafkaError } from '../../protocol/errors.ts'
+import { memoryFullMessage } from '../../protocol/memory-full.ts'
+import type { Log } from '../log/log.ts'
 
 /** Rejects a batch without taking its log offline. Produce responses include the message. */
 export class MemoryFullError extends KafkaError {
@@ -19,12 +19,15 @@ export class MemoryQuota {
   /** Retention could not free any space in this event-loop iteration. */
   #isExhausted = false
   #hasWarned = false
+  private readonly disk: Disk
+  private readonly logger: Logger
+  private readonly logs: () => Iterable<Log>
 
-  constructor(
-    private readonly disk: Disk,
-    private readonly logger: Logger,
-    private readonly logs: () => Iterable<Log>,
-  ) {}
+  constructor(disk: Disk, logger: Logger, logs: () => Iterable<Log>) {
+    this.disk = disk
+    this.logger = logger
+    this.logs = logs
+  }
 
   /**
    * Applies retention if the store is full.

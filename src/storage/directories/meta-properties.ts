@@ -1,8 +1,8 @@
-import type { Disk } from '../../env/disk/disk.js'
-import { parseUuid } from '../../protocol/codec/uuid.js'
-import { parseProperties } from '../../protocol/java/properties.js'
-import { textOrLatin1 } from '../../util/text.js'
-import { META_PROPERTIES_FILE } from '../file-names.js'
+import type { Disk } from '../../env/disk/disk.ts'
+import { parseUuid } from '../../protocol/codec/uuid.ts'
+import { parseProperties } from '../../protocol/java/properties.ts'
+import { textOrLatin1 } from '../../util/text.ts'
+import { META_PROPERTIES_FILE } from '../file-names.ts'
 
 /** The content of a directory's `meta.properties` (KIP-858; Kafka's `MetaProperties`). */
 export interface MetaProperties {

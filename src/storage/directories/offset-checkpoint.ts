@@ -1,6 +1,6 @@
-import type { Disk } from '../../env/disk/disk.js'
-import { completed } from '../../util/completed.js'
-import { logDirectoryName } from '../file-names.js'
+import type { Disk } from '../../env/disk/disk.ts'
+import { completed } from '../../util/completed.ts'
+import { logDirectoryName } from '../file-names.ts'
 
 const FORMAT_VERSION = 0
 
@@ -19,11 +19,13 @@ export class OffsetCheckpoint {
   #content = ''
   /** The highest offset that the file may list for each partition, including those of a write in flight. */
   #offsets = new Map<string, number>()
+  private readonly disk: Disk
+  readonly path: string
 
-  constructor(
-    private readonly disk: Disk,
-    readonly path: string,
-  ) {}
+  constructor(disk: Disk, path: string) {
+    this.disk = disk
+    this.path = path
+  }
 
   get isEmpty(): boolean {
     return this.#content === ''

@@ -1,15 +1,15 @@
-import { type Disk, DiskError, type DiskLock } from '../../env/disk/disk.js'
-import { randomUuid } from '../../env/random.js'
-import { isDeletedDirectoryName, META_PROPERTIES_FILE, parentOf } from '../file-names.js'
-import { CleanShutdownFile } from './clean-shutdown.js'
-import { DataDirectory, LOST_DIRECTORY_ID } from './data-directory.js'
-import type { LogManagerOptions } from './log-manager.js'
+import { type Disk, DiskError, type DiskLock } from '../../env/disk/disk.ts'
+import { randomUuid } from '../../env/random.ts'
+import { isDeletedDirectoryName, META_PROPERTIES_FILE, parentOf } from '../file-names.ts'
+import { CleanShutdownFile } from './clean-shutdown.ts'
+import { DataDirectory, LOST_DIRECTORY_ID } from './data-directory.ts'
+import type { LogManagerOptions } from './log-manager.ts'
 import {
   decodeMetaProperties,
   encodeMetaProperties,
   type MetaProperties,
-} from './meta-properties.js'
-import { UnformattedDirectory } from './unformatted-directory.js'
+} from './meta-properties.ts'
+import { UnformattedDirectory } from './unformatted-directory.ts'
 
 /** The locked and formatted directories. */
 export interface OpenedDirectories {

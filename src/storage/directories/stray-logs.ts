@@ -1,10 +1,10 @@
-import { yieldToEventLoop } from '../../env/time/scheduler.js'
-import type { TopicPartition } from '../../protocol/topic-partition.js'
-import { logDirectoryName } from '../file-names.js'
-import type { LogDirectory } from '../log/log.js'
-import type { LogContext } from '../log/log-context.js'
-import { markStray } from '../log/stray-directory.js'
-import type { FoundLog } from './found-logs.js'
+import { yieldToEventLoop } from '../../env/time/scheduler.ts'
+import type { TopicPartition } from '../../protocol/topic-partition.ts'
+import { logDirectoryName } from '../file-names.ts'
+import type { LogDirectory } from '../log/log.ts'
+import type { LogContext } from '../log/log-context.ts'
+import { markStray } from '../log/stray-directory.ts'
+import type { FoundLog } from './found-logs.ts'
 
 /** A replica that the metadata assigns to this broker. */
 export interface AssignedReplica {

@@ -1,5 +1,5 @@
-import type { Disk } from '../../env/disk/disk.js'
-import { METADATA_TOPIC } from '../../protocol/metadata-topic.js'
+import type { Disk } from '../../env/disk/disk.ts'
+import { METADATA_TOPIC } from '../../protocol/metadata-topic.ts'
 import {
   BOOTSTRAP_FILE,
   BROKER_RECORD_FILE,
@@ -11,7 +11,7 @@ import {
   PROJECT_MARKER_FILE,
   REMOVAL_MARKER_FILE,
   TEMPORARY_SUFFIX,
-} from '../file-names.js'
+} from '../file-names.ts'
 
 /** Entries that an unformatted directory may contain: the hidden files of a node, and those of a new file system or a checkout. */
 const UNFORMATTED_FILES: readonly string[] = [
@@ -40,12 +40,16 @@ const STARTUP_FILES: readonly string[] = [
 
 /** A directory without `meta.properties`, as the node found it. */
 export class UnformattedDirectory {
+  private readonly path: string
+  private readonly names: readonly string[]
+  private readonly created: readonly string[]
+
   /** @param created the directory and those of its parents that did not exist, outermost first */
-  constructor(
-    private readonly path: string,
-    private readonly names: readonly string[],
-    private readonly created: readonly string[],
-  ) {}
+  constructor(path: string, names: readonly string[], created: readonly string[]) {
+    this.path = path
+    this.names = names
+    this.created = created
+  }
 
   /**
    * Rejects a directory that may belong to another program.

@@ -4,12 +4,11 @@ const MIN_CAPACITY_ENTRIES = 4
 export class IndexEntries {
   count: number
   #bytes: Buffer
+  private readonly entrySize: number
 
   /** @param bytes the file's content; this object takes ownership of the buffer */
-  constructor(
-    private readonly entrySize: number,
-    bytes: Buffer = Buffer.alloc(0),
-  ) {
+  constructor(entrySize: number, bytes: Buffer = Buffer.alloc(0)) {
+    this.entrySize = entrySize
     this.#bytes = bytes
     this.count = Math.floor(bytes.length / entrySize)
   }

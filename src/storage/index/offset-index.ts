@@ -1,5 +1,5 @@
-import { readInt32, writeInt32 } from '../../protocol/big-endian.js'
-import { IndexEntries } from './index-entries.js'
+import { readInt32, writeInt32 } from '../../protocol/big-endian.ts'
+import { IndexEntries } from './index-entries.ts'
 
 /** An int32 offset relative to the base offset, and an int32 file position. */
 const ENTRY_SIZE = 8
@@ -17,11 +17,10 @@ export interface OffsetPosition {
  */
 export class OffsetIndex {
   readonly #entries: IndexEntries
+  readonly baseOffset: number
 
-  constructor(
-    readonly baseOffset: number,
-    entries = new IndexEntries(ENTRY_SIZE),
-  ) {
+  constructor(baseOffset: number, entries = new IndexEntries(ENTRY_SIZE)) {
+    this.baseOffset = baseOffset
     this.#entries = entries
   }
 

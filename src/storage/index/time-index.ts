@@ -1,5 +1,5 @@
-import { readInt32, readInt64, writeInt32, writeInt64 } from '../../protocol/big-endian.js'
-import { IndexEntries } from './index-entries.js'
+import { readInt32, readInt64, writeInt32, writeInt64 } from '../../protocol/big-endian.ts'
+import { IndexEntries } from './index-entries.ts'
 
 /** An int64 timestamp, and an int32 offset relative to the base offset. */
 const ENTRY_SIZE = 12
@@ -16,11 +16,10 @@ export interface TimestampOffset {
  */
 export class TimeIndex {
   readonly #entries: IndexEntries
+  readonly baseOffset: number
 
-  constructor(
-    readonly baseOffset: number,
-    entries = new IndexEntries(ENTRY_SIZE),
-  ) {
+  constructor(baseOffset: number, entries = new IndexEntries(ENTRY_SIZE)) {
+    this.baseOffset = baseOffset
     this.#entries = entries
   }
 

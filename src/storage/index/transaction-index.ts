@@ -1,5 +1,5 @@
-import { readInt64, writeInt64 } from '../../protocol/big-endian.js'
-import { IndexEntries } from './index-entries.js'
+import { readInt64, writeInt64 } from '../../protocol/big-endian.ts'
+import { IndexEntries } from './index-entries.ts'
 
 /** An int16 version, then int64 producer id, first offset, last offset and last stable offset. */
 const ENTRY_SIZE = 34

@@ -1,9 +1,9 @@
-import type { DiskCallback, DiskError } from '../../env/disk/disk.js'
-import { queueMicrotask } from '../../env/time/machine-time.js'
-import type { KafkaError } from '../../protocol/errors.js'
-import type { LogSegment } from '../segment/segment.js'
-import type { AppendCallback, LogAppendInfo } from './log.js'
-import type { LogContext } from './log-context.js'
+import type { DiskCallback, DiskError } from '../../env/disk/disk.ts'
+import { queueMicrotask } from '../../env/time/machine-time.ts'
+import type { KafkaError } from '../../protocol/errors.ts'
+import type { LogSegment } from '../segment/segment.ts'
+import type { AppendCallback, LogAppendInfo } from './log.ts'
+import type { LogContext } from './log-context.ts'
 
 /** An append that has not been written yet. */
 export interface PendingAppend {
@@ -62,11 +62,13 @@ export class AppendQueue {
   #isLooping = false
   #failure: KafkaError | undefined
   readonly #whenIdle: (() => void)[] = []
+  private readonly context: Pick<LogContext, 'atTurnEnd'>
+  private readonly owner: AppendQueueOwner
 
-  constructor(
-    private readonly context: Pick<LogContext, 'atTurnEnd'>,
-    private readonly owner: AppendQueueOwner,
-  ) {}
+  constructor(context: Pick<LogContext, 'atTurnEnd'>, owner: AppendQueueOwner) {
+    this.context = context
+    this.owner = owner
+  }
 
   get isIdle(): boolean {
     return this.#canWrite && this.#pending.length === 0

@@ -1,6 +1,6 @@
-import type { Clock, Timer } from '../../env/time/clock.js'
-import { ErrorCode, KafkaError } from '../../protocol/errors.js'
-import { Queue } from '../../util/queue.js'
+import type { Clock, Timer } from '../../env/time/clock.ts'
+import { ErrorCode, KafkaError } from '../../protocol/errors.ts'
+import { Queue } from '../../util/queue.ts'
 
 /** Called once, when the offset is committed or with the reason why the outcome is unknown. */
 export type CommitCallback = (error: KafkaError | null) => void
@@ -27,16 +27,18 @@ export class CommitQueue {
    * quickly, so this avoids a timer for each.
    */
   #timer: Timer | undefined
+  private readonly maxWaiting: number
+  private readonly timeout: CommitTimeout | undefined
 
   /**
    * @param maxWaiting the limit for {@link isFull}. {@link add} does not enforce it, because every append
    *   needs a response.
    * @param timeout if omitted, callbacks wait until the leadership ends
    */
-  constructor(
-    private readonly maxWaiting: number,
-    private readonly timeout?: CommitTimeout,
-  ) {}
+  constructor(maxWaiting: number, timeout?: CommitTimeout) {
+    this.maxWaiting = maxWaiting
+    this.timeout = timeout
+  }
 
   /** Whether further appends should be rejected. */
   get isFull(): boolean {

@@ -1,5 +1,5 @@
-import type { Disk, DiskCallback, DiskError } from '../../env/disk/disk.js'
-import type { EpochEndOffset } from './log.js'
+import type { Disk, DiskCallback, DiskError } from '../../env/disk/disk.ts'
+import type { EpochEndOffset } from './log.ts'
 
 /**
  * The first offset of an epoch. A replica that copies a compacted log cannot tell in which epoch the
@@ -26,11 +26,13 @@ export class LeaderEpochCache {
   #writing = false
   #error: DiskError | null = null
   readonly #waiting: DiskCallback[] = []
+  private readonly disk: Disk
+  path: string
 
-  constructor(
-    private readonly disk: Disk,
-    public path: string,
-  ) {}
+  constructor(disk: Disk, path: string) {
+    this.disk = disk
+    this.path = path
+  }
 
   /** Reads the file, if there is one. Returns false, and leaves the cache empty, if it is malformed. */
   load(): boolean {

@@ -1,6 +1,6 @@
-import { DiskError } from '../../env/disk/disk.js'
-import type { Clock, Timer } from '../../env/time/clock.js'
-import { ErrorCode, KafkaError } from '../../protocol/errors.js'
+import { DiskError } from '../../env/disk/disk.ts'
+import type { Clock, Timer } from '../../env/time/clock.ts'
+import { ErrorCode, KafkaError } from '../../protocol/errors.ts'
 
 /** The log's callbacks for a {@link LogAvailability}. */
 export interface AvailabilityOwner {
@@ -15,8 +15,11 @@ export interface AvailabilityOwner {
 export class LogAvailability {
   #failure: KafkaError | undefined
   #holds = 0
+  private readonly owner: AvailabilityOwner
 
-  constructor(private readonly owner: AvailabilityOwner) {}
+  constructor(owner: AvailabilityOwner) {
+    this.owner = owner
+  }
 
   /** The error that took the log offline, if any. */
   get failure(): KafkaError | undefined {
@@ -83,11 +86,13 @@ export function storageError(path: string, cause: Error): KafkaError {
 /** A log's timers, which are cancelled when it closes or goes offline. */
 export class LogTimers {
   readonly #timers = new Set<Timer>()
+  private readonly clock: Clock
+  private readonly availability: LogAvailability
 
-  constructor(
-    private readonly clock: Clock,
-    private readonly availability: LogAvailability,
-  ) {}
+  constructor(clock: Clock, availability: LogAvailability) {
+    this.clock = clock
+    this.availability = availability
+  }
 
   after(delayMs: number, task: () => void): void {
     const timer = this.clock.after(delayMs, () => {

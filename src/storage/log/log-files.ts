@@ -1,13 +1,13 @@
-import { parseUuid } from '../../protocol/codec/uuid.js'
-import { ErrorCode, KafkaError } from '../../protocol/errors.js'
-import { invariant } from '../../util/invariant.js'
-import { LEADER_EPOCH_FILE } from '../file-names.js'
-import { ProducerSnapshots } from '../producer/producer-snapshots.js'
-import { ProducerState } from '../producer/producer-state.js'
-import type { RollMarker } from '../segment/roll-marker.js'
-import { LeaderEpochCache } from './leader-epoch-cache.js'
-import type { LogContext } from './log-context.js'
-import { LogSegments } from './log-segments.js'
+import { parseUuid } from '../../protocol/codec/uuid.ts'
+import { ErrorCode, KafkaError } from '../../protocol/errors.ts'
+import { invariant } from '../../util/invariant.ts'
+import { LEADER_EPOCH_FILE } from '../file-names.ts'
+import { ProducerSnapshots } from '../producer/producer-snapshots.ts'
+import { ProducerState } from '../producer/producer-state.ts'
+import type { RollMarker } from '../segment/roll-marker.ts'
+import { LeaderEpochCache } from './leader-epoch-cache.ts'
+import type { LogContext } from './log-context.ts'
+import { LogSegments } from './log-segments.ts'
 
 /** The persistent parts of a log. */
 export interface LogFiles {
@@ -72,11 +72,10 @@ export class LogOffsets {
   end: number
   highWatermark = 0
   readonly #files: LogFiles
+  private readonly onStartAdvanced: () => void
 
-  constructor(
-    loaded: LoadedLog,
-    private readonly onStartAdvanced: () => void,
-  ) {
+  constructor(loaded: LoadedLog, onStartAdvanced: () => void) {
+    this.onStartAdvanced = onStartAdvanced
     this.start = loaded.logStartOffset
     this.end = loaded.logEndOffset
     this.#files = loaded

@@ -1,9 +1,9 @@
-import type { Disk, DiskCallback, DiskError } from '../../env/disk/disk.js'
-import { parentOf } from '../file-names.js'
-import type { LogSegment } from '../segment/segment.js'
-import type { LeaderEpochCache } from './leader-epoch-cache.js'
-import type { LoadedLog } from './log-files.js'
-import type { LogSegments } from './log-segments.js'
+import type { Disk, DiskCallback, DiskError } from '../../env/disk/disk.ts'
+import { parentOf } from '../file-names.ts'
+import type { LogSegment } from '../segment/segment.ts'
+import type { LeaderEpochCache } from './leader-epoch-cache.ts'
+import type { LoadedLog } from './log-files.ts'
+import type { LogSegments } from './log-segments.ts'
 
 /** Runs the steps concurrently, then calls `done` with the first error, if any. */
 function inParallel(steps: readonly ((done: DiskCallback) => void)[], done: DiskCallback): void {
@@ -28,8 +28,11 @@ export interface FileContent {
 class DirectoryEntries {
   #changes = 0
   #syncedChanges = 0
+  private readonly disk: Disk
 
-  constructor(private readonly disk: Disk) {}
+  constructor(disk: Disk) {
+    this.disk = disk
+  }
 
   get areSynced(): boolean {
     return this.#syncedChanges === this.#changes
@@ -65,11 +68,10 @@ export class LogFlusher {
 
   readonly #segments: LogSegments
   readonly #epochs: LeaderEpochCache
+  private readonly disk: Disk
 
-  constructor(
-    private readonly disk: Disk,
-    { segments, epochs, recoveryPoint, isRecovered }: LoadedLog,
-  ) {
+  constructor(disk: Disk, { segments, epochs, recoveryPoint, isRecovered }: LoadedLog) {
+    this.disk = disk
     this.#segments = segments
     this.#epochs = epochs
     this.recoveryPoint = recoveryPoint

@@ -1,6 +1,6 @@
-import type { DiskEntry } from '../../env/disk/disk.js'
-import type { Slices } from '../../env/time/scheduler.js'
-import { lastOffset, partitionLeaderEpoch } from '../../protocol/records/batch.js'
+import type { DiskEntry } from '../../env/disk/disk.ts'
+import type { Slices } from '../../env/time/scheduler.ts'
+import { lastOffset, partitionLeaderEpoch } from '../../protocol/records/batch.ts'
 import {
   CLEANED_SUFFIX,
   DELETED_SUFFIX,
@@ -14,19 +14,19 @@ import {
   TEMPORARY_SUFFIX,
   TIME_INDEX_SUFFIX,
   TXN_INDEX_SUFFIX,
-} from '../file-names.js'
-import { ProducerSnapshots } from '../producer/producer-snapshots.js'
-import { ProducerState } from '../producer/producer-state.js'
-import { scanBatches } from '../segment/batch-scan.js'
-import { parseRollMarker, type RollMarker } from '../segment/roll-marker.js'
-import { LogSegment } from '../segment/segment.js'
-import { recoverSegment } from '../segment/segment-recovery.js'
-import { LeaderEpochCache } from './leader-epoch-cache.js'
-import type { LogConfig } from './log-config.js'
-import type { LogContext } from './log-context.js'
-import type { LoadedLog } from './log-files.js'
-import { LogSegments } from './log-segments.js'
-import { deriveFromBatches } from './small-log.js'
+} from '../file-names.ts'
+import { ProducerSnapshots } from '../producer/producer-snapshots.ts'
+import { ProducerState } from '../producer/producer-state.ts'
+import { scanBatches } from '../segment/batch-scan.ts'
+import { parseRollMarker, type RollMarker } from '../segment/roll-marker.ts'
+import { LogSegment } from '../segment/segment.ts'
+import { recoverSegment } from '../segment/segment-recovery.ts'
+import { LeaderEpochCache } from './leader-epoch-cache.ts'
+import type { LogConfig } from './log-config.ts'
+import type { LogContext } from './log-context.ts'
+import type { LoadedLog } from './log-files.ts'
+import { LogSegments } from './log-segments.ts'
+import { deriveFromBatches } from './small-log.ts'
 
 export interface LogLoadOptions {
   readonly context: LogContext
@@ -61,8 +61,10 @@ class LogLoader {
   #logEndOffset = 0
   /** Whether recovery has rebuilt the producer state up to the log end offset. */
   #hasProducers = false
+  private readonly options: LogLoadOptions
 
-  constructor(private readonly options: LogLoadOptions) {
+  constructor(options: LogLoadOptions) {
+    this.options = options
     const { context, directory } = options
     const names = this.#sweep(context.disk.list(directory) ?? [])
     for (const name of names.filter((name) => name.endsWith(LOG_SUFFIX)).sort()) {

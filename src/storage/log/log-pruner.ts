@@ -1,13 +1,13 @@
-import { runInSlices, type Slices, yieldToEventLoop } from '../../env/time/scheduler.js'
-import { completed } from '../../util/completed.js'
-import { invariant } from '../../util/invariant.js'
-import { canBeReplaced, swapSegments } from '../cleaner/segment-swap.js'
-import type { LogSegment } from '../segment/segment.js'
-import type { LogAvailability, LogTimers } from './log-availability.js'
-import type { LogContext } from './log-context.js'
-import type { LogOffsets } from './log-files.js'
-import { isSliceEnd, SEGMENTS_PER_SLICE } from './log-segments.js'
-import type { LogWriter } from './log-writer.js'
+import { runInSlices, type Slices, yieldToEventLoop } from '../../env/time/scheduler.ts'
+import { completed } from '../../util/completed.ts'
+import { invariant } from '../../util/invariant.ts'
+import { canBeReplaced, swapSegments } from '../cleaner/segment-swap.ts'
+import type { LogSegment } from '../segment/segment.ts'
+import type { LogAvailability, LogTimers } from './log-availability.ts'
+import type { LogContext } from './log-context.ts'
+import type { LogOffsets } from './log-files.ts'
+import { isSliceEnd, SEGMENTS_PER_SLICE } from './log-segments.ts'
+import type { LogWriter } from './log-writer.ts'
 import {
   type Deletion,
   deletableSegments,
@@ -15,7 +15,7 @@ import {
   logDeletion,
   type RetainedLog,
   removeFirstSegments,
-} from './retention.js'
+} from './retention.ts'
 
 /** The parts of a log that {@link LogPruner} uses. */
 export interface PrunedLog extends RetainedLog {
@@ -28,12 +28,15 @@ export interface PrunedLog extends RetainedLog {
 /** Removes segments from a log for retention and compaction, and deletes their files after a delay. */
 export class LogPruner {
   #isSwapping = false
+  private readonly context: LogContext
+  private readonly log: PrunedLog
+  private readonly writer: LogWriter
 
-  constructor(
-    private readonly context: LogContext,
-    private readonly log: PrunedLog,
-    private readonly writer: LogWriter,
-  ) {}
+  constructor(context: LogContext, log: PrunedLog, writer: LogWriter) {
+    this.context = context
+    this.log = log
+    this.writer = writer
+  }
 
   /** Whether segments may be removed: no truncation, close or swap is in progress. */
   get isFree(): boolean {

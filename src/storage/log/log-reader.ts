@@ -1,25 +1,25 @@
-import { DiskError } from '../../env/disk/disk.js'
-import { runInSlices } from '../../env/time/scheduler.js'
-import { ErrorCode, KafkaError } from '../../protocol/errors.js'
-import type { RecordRegion } from '../../protocol/records/record-region.js'
-import { isPromise } from '../../util/is-promise.js'
-import { readRegion } from '../segment/region-reader.js'
-import type { LogSegment } from '../segment/segment.js'
-import { readSegment } from '../segment/segment-reader.js'
+import { DiskError } from '../../env/disk/disk.ts'
+import { runInSlices } from '../../env/time/scheduler.ts'
+import { ErrorCode, KafkaError } from '../../protocol/errors.ts'
+import type { RecordRegion } from '../../protocol/records/record-region.ts'
+import { isPromise } from '../../util/is-promise.ts'
+import { readRegion } from '../segment/region-reader.ts'
+import type { LogSegment } from '../segment/segment.ts'
+import { readSegment } from '../segment/segment-reader.ts'
 import type {
   CommittedSlice,
   LogSlice,
   RegionRequest,
   RegionSlice,
   TimestampAndOffset,
-} from './log.js'
-import type { LogAvailability } from './log-availability.js'
-import { storageError } from './log-availability.js'
-import type { LogContext } from './log-context.js'
-import type { LogFiles, LogOffsets } from './log-files.js'
-import type { LogSegments } from './log-segments.js'
-import { abortedTxnsOfSlice } from './log-segments.js'
-import { findByTimestamp, findMaxTimestamp } from './timestamp-lookup.js'
+} from './log.ts'
+import type { LogAvailability } from './log-availability.ts'
+import { storageError } from './log-availability.ts'
+import type { LogContext } from './log-context.ts'
+import type { LogFiles, LogOffsets } from './log-files.ts'
+import type { LogSegments } from './log-segments.ts'
+import { abortedTxnsOfSlice } from './log-segments.ts'
+import { findByTimestamp, findMaxTimestamp } from './timestamp-lookup.ts'
 
 /** Maximum number of attempts of a timestamp search. */
 const MAX_SEARCHES = 3
@@ -54,11 +54,12 @@ export interface ReadableLog {
 export class LogReader {
   readonly #segments: LogSegments
   readonly #inFlight = new Set<LogRead>()
+  private readonly context: LogContext
+  private readonly log: ReadableLog
 
-  constructor(
-    private readonly context: LogContext,
-    private readonly log: ReadableLog,
-  ) {
+  constructor(context: LogContext, log: ReadableLog) {
+    this.context = context
+    this.log = log
     this.#segments = log.files.segments
   }
 

@@ -1,6 +1,6 @@
-import type { Slices } from '../../env/time/scheduler.js'
-import type { AbortedTxn } from '../index/transaction-index.js'
-import type { LogSegment } from '../segment/segment.js'
+import type { Slices } from '../../env/time/scheduler.ts'
+import type { AbortedTxn } from '../index/transaction-index.ts'
+import type { LogSegment } from '../segment/segment.ts'
 
 /** Number of segments whose files are read or renamed between two yields to the event loop. */
 export const SEGMENTS_PER_SLICE = 4

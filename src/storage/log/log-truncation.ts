@@ -1,14 +1,14 @@
-import type { DiskError, FileRegions } from '../../env/disk/disk.js'
-import { runInSlices, yieldToEventLoop } from '../../env/time/scheduler.js'
-import { completed } from '../../util/completed.js'
-import { ProducerState } from '../producer/producer-state.js'
-import type { LogSegment } from '../segment/segment.js'
-import type { LogAvailability } from './log-availability.js'
-import type { LogContext, LogLocation } from './log-context.js'
-import type { LogFiles, LogOffsets } from './log-files.js'
-import { replayProducers } from './log-loader.js'
-import type { LogReader } from './log-reader.js'
-import type { LogWriter } from './log-writer.js'
+import type { DiskError, FileRegions } from '../../env/disk/disk.ts'
+import { runInSlices, yieldToEventLoop } from '../../env/time/scheduler.ts'
+import { completed } from '../../util/completed.ts'
+import { ProducerState } from '../producer/producer-state.ts'
+import type { LogSegment } from '../segment/segment.ts'
+import type { LogAvailability } from './log-availability.ts'
+import type { LogContext, LogLocation } from './log-context.ts'
+import type { LogFiles, LogOffsets } from './log-files.ts'
+import { replayProducers } from './log-loader.ts'
+import type { LogReader } from './log-reader.ts'
+import type { LogWriter } from './log-writer.ts'
 
 export interface TruncatedLog extends LogLocation {
   readonly directory: string
@@ -32,12 +32,17 @@ export interface TruncatedLog extends LogLocation {
  * Methods reject with a DiskError, or with a KafkaError if the log goes offline.
  */
 export class LogTruncation {
-  constructor(
-    private readonly context: LogContext,
-    private readonly log: TruncatedLog,
-    private readonly reader: LogReader,
-    private readonly writer: LogWriter,
-  ) {}
+  private readonly context: LogContext
+  private readonly log: TruncatedLog
+  private readonly reader: LogReader
+  private readonly writer: LogWriter
+
+  constructor(context: LogContext, log: TruncatedLog, reader: LogReader, writer: LogWriter) {
+    this.context = context
+    this.log = log
+    this.reader = reader
+    this.writer = writer
+  }
 
   /** See `Log.truncateTo`. */
   async truncateTo(offset: number): Promise<void> {

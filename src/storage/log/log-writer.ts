@@ -1,33 +1,33 @@
-import type { DiskCallback } from '../../env/disk/disk.js'
-import { ErrorCode, KafkaError } from '../../protocol/errors.js'
+import type { DiskCallback } from '../../env/disk/disk.ts'
+import { ErrorCode, KafkaError } from '../../protocol/errors.ts'
 import {
   batchSize,
   hasProducerId,
   lastOffset,
   partitionLeaderEpoch,
-} from '../../protocol/records/batch.js'
-import { invariant } from '../../util/invariant.js'
-import type { ProducerBatch } from '../producer/producer-entry.js'
-import type { LogSegment } from '../segment/segment.js'
-import { SegmentRoller } from '../segment/segment-roller.js'
+} from '../../protocol/records/batch.ts'
+import { invariant } from '../../util/invariant.ts'
+import type { ProducerBatch } from '../producer/producer-entry.ts'
+import type { LogSegment } from '../segment/segment.ts'
+import { SegmentRoller } from '../segment/segment-roller.ts'
 import {
   analyzeReplicated,
   assignOffsets,
   type BatchAnalysis,
-} from '../validation/batch-analysis.js'
-import { AppendQueue, type AppendQueueOwner } from './append-queue.js'
+} from '../validation/batch-analysis.ts'
+import { AppendQueue, type AppendQueueOwner } from './append-queue.ts'
 import {
   type AppendCallback,
   AppendOrigin,
   type LogAppendInfo,
   type LogCallback,
   type TransactionContext,
-} from './log.js'
-import type { LogAvailability, LogTimers } from './log-availability.js'
-import type { LogConfig } from './log-config.js'
-import type { LogContext, LogLocation } from './log-context.js'
-import type { LoadedLog, LogOffsets } from './log-files.js'
-import { type FileContent, LogFlusher } from './log-flusher.js'
+} from './log.ts'
+import type { LogAvailability, LogTimers } from './log-availability.ts'
+import type { LogConfig } from './log-config.ts'
+import type { LogContext, LogLocation } from './log-context.ts'
+import type { LoadedLog, LogOffsets } from './log-files.ts'
+import { type FileContent, LogFlusher } from './log-flusher.ts'
 
 /** The parts of a log that {@link LogWriter} uses. */
 export interface WrittenLog extends LogLocation {
@@ -49,11 +49,12 @@ export class LogWriter implements AppendQueueOwner {
   readonly roller: SegmentRoller
   readonly queue: AppendQueue
   #isFlushScheduled = false
+  private readonly context: LogContext
+  private readonly log: WrittenLog
 
-  constructor(
-    private readonly context: LogContext,
-    private readonly log: WrittenLog,
-  ) {
+  constructor(context: LogContext, log: WrittenLog) {
+    this.context = context
+    this.log = log
     this.nextOffset = log.offsets.end
     this.flusher = new LogFlusher(context.disk, log.files)
     this.queue = new AppendQueue(context, this)

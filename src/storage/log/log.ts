@@ -1,9 +1,9 @@
-import type { KafkaError } from '../../protocol/errors.js'
-import type { RecordRegion } from '../../protocol/records/record-region.js'
-import { isPromise } from '../../util/is-promise.js'
-import type { AbortedTxn } from '../index/transaction-index.js'
-import type { TransactionalBatch, VerificationGuard } from '../producer/transaction-verification.js'
-import type { LogConfig } from './log-config.js'
+import type { KafkaError } from '../../protocol/errors.ts'
+import type { RecordRegion } from '../../protocol/records/record-region.ts'
+import { isPromise } from '../../util/is-promise.ts'
+import type { AbortedTxn } from '../index/transaction-index.ts'
+import type { TransactionalBatch, VerificationGuard } from '../producer/transaction-verification.ts'
+import type { LogConfig } from './log-config.ts'
 
 /** An entry of `log.dirs`, or the metadata log directory. */
 export interface LogDirectory {

@@ -1,13 +1,13 @@
-import { runInSlices } from '../../env/time/scheduler.js'
-import { partitionLeaderEpoch } from '../../protocol/records/batch.js'
-import type { DataDirectory } from '../directories/data-directory.js'
-import { PARTITION_METADATA_FILE } from '../file-names.js'
-import type { LogConfig } from './log-config.js'
-import type { LogContext } from './log-context.js'
-import { decodePartitionMetadata, emptyLog, type LoadedLog } from './log-files.js'
-import { type LogLoadOptions, loadLog } from './log-loader.js'
-import { PartitionLog } from './partition-log.js'
-import { hasBatches } from './stray-directory.js'
+import { runInSlices } from '../../env/time/scheduler.ts'
+import { partitionLeaderEpoch } from '../../protocol/records/batch.ts'
+import type { DataDirectory } from '../directories/data-directory.ts'
+import { PARTITION_METADATA_FILE } from '../file-names.ts'
+import type { LogConfig } from './log-config.ts'
+import type { LogContext } from './log-context.ts'
+import { decodePartitionMetadata, emptyLog, type LoadedLog } from './log-files.ts'
+import { type LogLoadOptions, loadLog } from './log-loader.ts'
+import { PartitionLog } from './partition-log.ts'
+import { hasBatches } from './stray-directory.ts'
 
 /** The state of a log that is stored outside its directory. */
 export interface LogOrigin {

@@ -1,8 +1,8 @@
-import type { Logger } from '../../env/logger.js'
-import type { LogSegment } from '../segment/segment.js'
-import type { LogConfig } from './log-config.js'
-import type { LogFiles } from './log-files.js'
-import type { LogSegments } from './log-segments.js'
+import type { Logger } from '../../env/logger.ts'
+import type { LogSegment } from '../segment/segment.ts'
+import type { LogConfig } from './log-config.ts'
+import type { LogFiles } from './log-files.ts'
+import type { LogSegments } from './log-segments.ts'
 
 export interface RetentionBounds {
   readonly config: LogConfig

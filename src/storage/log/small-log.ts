@@ -1,11 +1,11 @@
-import type { Disk } from '../../env/disk/disk.js'
-import { lastOffset, partitionLeaderEpoch } from '../../protocol/records/batch.js'
-import { INDEX_SUFFIX, TEMPORARY_SUFFIX, TIME_INDEX_SUFFIX } from '../file-names.js'
-import { scanHeaders } from '../segment/batch-scan.js'
-import type { LogSegment } from '../segment/segment.js'
-import type { LeaderEpochCache } from './leader-epoch-cache.js'
-import type { LogFiles } from './log-files.js'
-import type { FileContent } from './log-flusher.js'
+import type { Disk } from '../../env/disk/disk.ts'
+import { lastOffset, partitionLeaderEpoch } from '../../protocol/records/batch.ts'
+import { INDEX_SUFFIX, TEMPORARY_SUFFIX, TIME_INDEX_SUFFIX } from '../file-names.ts'
+import { scanHeaders } from '../segment/batch-scan.ts'
+import type { LogSegment } from '../segment/segment.ts'
+import type { LeaderEpochCache } from './leader-epoch-cache.ts'
+import type { LogFiles } from './log-files.ts'
+import type { FileContent } from './log-flusher.ts'
 
 /*
  * Most logs of a development broker are a single segment that is too short for an offset index entry. Startup

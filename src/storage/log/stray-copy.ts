@@ -1,5 +1,5 @@
-import { type Disk, DiskError } from '../../env/disk/disk.js'
-import { completed } from '../../util/completed.js'
+import { type Disk, DiskError } from '../../env/disk/disk.ts'
+import { completed } from '../../util/completed.ts'
 import {
   deletedDirectoryName,
   fileName,
@@ -7,10 +7,10 @@ import {
   PARTITION_METADATA_FILE,
   strayDirectoryName,
   uniqueId,
-} from '../file-names.js'
-import type { LogSegment } from '../segment/segment.js'
-import type { LogContext, LogLocation } from './log-context.js'
-import { encodePartitionMetadata, type LogFiles } from './log-files.js'
+} from '../file-names.ts'
+import type { LogSegment } from '../segment/segment.ts'
+import type { LogContext, LogLocation } from './log-context.ts'
+import { encodePartitionMetadata, type LogFiles } from './log-files.ts'
 
 const CHUNK_BYTES = 1024 * 1024
 /** The space in bytes that a copy must leave for the metadata log and the checkpoints. */

@@ -1,8 +1,8 @@
-import type { Disk } from '../../env/disk/disk.js'
-import type { TopicPartition } from '../../protocol/topic-partition.js'
-import { shellQuote } from '../../util/shell-quote.js'
-import { LOG_SUFFIX, parentOf, strayDirectoryName, uniqueId } from '../file-names.js'
-import type { LogContext } from './log-context.js'
+import type { Disk } from '../../env/disk/disk.ts'
+import type { TopicPartition } from '../../protocol/topic-partition.ts'
+import { shellQuote } from '../../util/shell-quote.ts'
+import { LOG_SUFFIX, parentOf, strayDirectoryName, uniqueId } from '../file-names.ts'
+import type { LogContext } from './log-context.ts'
 
 /** Returns whether a log's directory has a segment that is not empty. */
 export function hasBatches(disk: Disk, path: string): boolean {

@@ -1,6 +1,6 @@
-import { type Disk, DiskError } from '../../env/disk/disk.js'
-import type { Executor } from '../../env/threads/executor.js'
-import { runInSlices } from '../../env/time/scheduler.js'
+import { type Disk, DiskError } from '../../env/disk/disk.ts'
+import type { Executor } from '../../env/threads/executor.ts'
+import { runInSlices } from '../../env/time/scheduler.ts'
 import {
   batchSize,
   lastOffset,
@@ -8,12 +8,12 @@ import {
   maxTimestamp,
   NO_TIMESTAMP,
   partitionLeaderEpoch,
-} from '../../protocol/records/batch.js'
-import { scanBatches } from '../segment/batch-scan.js'
-import { searchBatch } from '../segment/record-search.js'
-import type { LogSegment } from '../segment/segment.js'
-import type { TimestampAndOffset } from './log.js'
-import type { LogSegments } from './log-segments.js'
+} from '../../protocol/records/batch.ts'
+import { scanBatches } from '../segment/batch-scan.ts'
+import { searchBatch } from '../segment/record-search.ts'
+import type { LogSegment } from '../segment/segment.ts'
+import type { TimestampAndOffset } from './log.ts'
+import type { LogSegments } from './log-segments.ts'
 
 interface LookupContext {
   readonly disk: Disk

@@ -1,4 +1,4 @@
-import { ErrorCode, KafkaError } from '../../protocol/errors.js'
+import { ErrorCode, KafkaError } from '../../protocol/errors.ts'
 import {
   baseSequence,
   incrementSequence,
@@ -7,13 +7,13 @@ import {
   NO_PRODUCER_EPOCH,
   producerEpoch,
   producerId,
-} from '../../protocol/records/batch.js'
-import { endTxnMarkerCoordinatorEpoch } from '../../protocol/records/control-records.js'
-import { type LogRecord, recordsOf } from '../../protocol/records/record.js'
-import { describeReason, RejectionError } from '../../protocol/rejection.js'
-import { AppendOrigin, type TransactionContext } from '../log/log.js'
-import type { ProducerEntry } from './producer-entry.js'
-import type { Verification } from './transaction-verification.js'
+} from '../../protocol/records/batch.ts'
+import { endTxnMarkerCoordinatorEpoch } from '../../protocol/records/control-records.ts'
+import { type LogRecord, recordsOf } from '../../protocol/records/record.ts'
+import { describeReason, RejectionError } from '../../protocol/rejection.ts'
+import { AppendOrigin, type TransactionContext } from '../log/log.ts'
+import type { ProducerEntry } from './producer-entry.ts'
+import type { Verification } from './transaction-verification.ts'
 
 /** From this transaction version on, a marker has a higher epoch than its transaction's batches (KIP-890). */
 const TRANSACTION_VERSION_WITH_EPOCH_BUMP = 2

@@ -3,7 +3,7 @@ import {
   NO_PRODUCER_EPOCH,
   NO_SEQUENCE,
   NO_TIMESTAMP,
-} from '../../protocol/records/batch.js'
+} from '../../protocol/records/batch.ts'
 
 /** Number of batches retained per producer for duplicate detection (KIP-98). */
 export const BATCHES_RETAINED = 5
@@ -27,8 +27,11 @@ export class ProducerEntry {
   currentTxnFirstOffset = -1
   /** Batches of the current epoch, oldest first. */
   #batches: ProducerBatch[] = []
+  readonly producerId: number
 
-  constructor(readonly producerId: number) {}
+  constructor(producerId: number) {
+    this.producerId = producerId
+  }
 
   get lastBatch(): ProducerBatch | undefined {
     return this.#batches[this.#batches.length - 1]

@@ -1,6 +1,6 @@
-import { readInt64, writeInt64 } from '../../protocol/big-endian.js'
-import { crc32c } from '../../protocol/records/crc32c.js'
-import { ProducerEntry } from './producer-entry.js'
+import { readInt64, writeInt64 } from '../../protocol/big-endian.ts'
+import { crc32c } from '../../protocol/records/crc32c.ts'
+import { ProducerEntry } from './producer-entry.ts'
 
 /** The header is an int16 version, a uint32 CRC of the rest of the file, and an int32 entry count. */
 const VERSION = 1

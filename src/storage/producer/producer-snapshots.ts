@@ -1,18 +1,18 @@
-import type { Disk } from '../../env/disk/disk.js'
-import { DELETED_SUFFIX, fileName, offsetOfFile, SNAPSHOT_SUFFIX } from '../file-names.js'
-import { decodeProducerSnapshot } from './producer-snapshot.js'
-import type { ProducerState } from './producer-state.js'
+import type { Disk } from '../../env/disk/disk.ts'
+import { DELETED_SUFFIX, fileName, offsetOfFile, SNAPSHOT_SUFFIX } from '../file-names.ts'
+import { decodeProducerSnapshot } from './producer-snapshot.ts'
+import type { ProducerState } from './producer-state.ts'
 
 /** The `.snapshot` files in a log directory. */
 export class ProducerSnapshots {
   /** In ascending order. */
   readonly #offsets: number[]
+  private readonly disk: Disk
+  directory: string
 
-  constructor(
-    private readonly disk: Disk,
-    public directory: string,
-    fileNames: readonly string[],
-  ) {
+  constructor(disk: Disk, directory: string, fileNames: readonly string[]) {
+    this.disk = disk
+    this.directory = directory
     this.#offsets = fileNames
       .filter((name) => name.endsWith(SNAPSHOT_SUFFIX))
       .map((name) => offsetOfFile(name))

@@ -8,20 +8,20 @@ import {
   maxTimestamp,
   producerEpoch,
   producerId,
-} from '../../protocol/records/batch.js'
+} from '../../protocol/records/batch.ts'
 import {
   ControlRecordType,
   controlRecordType,
   endTxnMarkerCoordinatorEpoch,
-} from '../../protocol/records/control-records.js'
-import { type LogRecord, recordsOf } from '../../protocol/records/record.js'
-import type { AbortedTxn } from '../index/transaction-index.js'
-import { AppendOrigin, type ProducerSummary, type TransactionContext } from '../log/log.js'
-import { checkProducerBatch, isInTransaction, requireCurrentEpoch } from './producer-check.js'
-import { type ProducerBatch, ProducerEntry } from './producer-entry.js'
-import { decodeProducerSnapshot, encodeProducerSnapshot } from './producer-snapshot.js'
-import type { TransactionalBatch } from './transaction-verification.js'
-import { type VerificationGuard, Verifications } from './transaction-verification.js'
+} from '../../protocol/records/control-records.ts'
+import { type LogRecord, recordsOf } from '../../protocol/records/record.ts'
+import type { AbortedTxn } from '../index/transaction-index.ts'
+import { AppendOrigin, type ProducerSummary, type TransactionContext } from '../log/log.ts'
+import { checkProducerBatch, isInTransaction, requireCurrentEpoch } from './producer-check.ts'
+import { type ProducerBatch, ProducerEntry } from './producer-entry.ts'
+import { decodeProducerSnapshot, encodeProducerSnapshot } from './producer-snapshot.ts'
+import type { TransactionalBatch } from './transaction-verification.ts'
+import { type VerificationGuard, Verifications } from './transaction-verification.ts'
 
 /** Broker settings for producer state. They may change while logs are open. */
 export interface ProducerStateConfig {
@@ -60,9 +60,12 @@ export class ProducerState {
   #unreplicated: CompletedTxn[] = []
 
   #verifications = new Verifications()
+  private readonly config: () => ProducerStateConfig
 
   /** @param config returns the current settings */
-  constructor(private readonly config: () => ProducerStateConfig) {}
+  constructor(config: () => ProducerStateConfig) {
+    this.config = config
+  }
 
   get size(): number {
     return this.#producers.size

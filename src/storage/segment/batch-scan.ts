@@ -1,5 +1,5 @@
-import type { DiskFile } from '../../env/disk/disk.js'
-import { batchSize, HEADER_SIZE } from '../../protocol/records/batch.js'
+import type { DiskFile } from '../../env/disk/disk.ts'
+import { batchSize, HEADER_SIZE } from '../../protocol/records/batch.ts'
 
 const HEADERS_BYTES = 16 * 1024
 const BATCHES_BYTES = 1024 * 1024

@@ -7,7 +7,7 @@ import {
   magic,
   nextOffset,
   recordsCount,
-} from '../../protocol/records/batch.js'
+} from '../../protocol/records/batch.ts'
 
 /**
  * The latest run of plain batches in a segment: they have a record for every offset, and belong to no transaction.

@@ -1,17 +1,17 @@
-import type { Executor, Job } from '../../env/threads/executor.js'
+import type { Executor, Job } from '../../env/threads/executor.ts'
 import {
   baseOffset,
   baseTimestamp,
   maxTimestamp,
   TimestampType,
   timestampType,
-} from '../../protocol/records/batch.js'
+} from '../../protocol/records/batch.ts'
 import {
   RecordCursor,
   type RecordOutline,
   scanRecords,
-} from '../../protocol/records/record-scan.js'
-import { canReadInline, MAX_INLINE_DECOMPRESSED_BYTES } from '../inline-limits.js'
+} from '../../protocol/records/record-scan.ts'
+import { canReadInline, MAX_INLINE_DECOMPRESSED_BYTES } from '../inline-limits.ts'
 
 /** A search for the first record at or after both a timestamp and an offset. */
 export interface RecordQuery {

@@ -1,8 +1,8 @@
-import type { DiskFile } from '../../env/disk/disk.js'
-import { baseOffset, batchSize, lastOffset, nextOffset } from '../../protocol/records/batch.js'
-import { RecordRegion } from '../../protocol/records/record-region.js'
-import { type HeaderSource, scanHeaders } from './batch-scan.js'
-import type { LogSegment } from './segment.js'
+import type { DiskFile } from '../../env/disk/disk.ts'
+import { baseOffset, batchSize, lastOffset, nextOffset } from '../../protocol/records/batch.ts'
+import { RecordRegion } from '../../protocol/records/record-region.ts'
+import { type HeaderSource, scanHeaders } from './batch-scan.ts'
+import type { LogSegment } from './segment.ts'
 
 /** Size of one read of headers. The index usually points to the wanted batch, or to the one before it. */
 const WINDOW_BYTES = 2 * 1024

@@ -1,4 +1,4 @@
-import { DELETED_SUFFIX, fileName } from '../file-names.js'
+import { DELETED_SUFFIX, fileName } from '../file-names.ts'
 
 /**
  * An empty file that exists from a segment's roll until its batches and indexes are durable. Its name

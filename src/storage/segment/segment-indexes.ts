@@ -1,4 +1,4 @@
-import type { Disk } from '../../env/disk/disk.js'
+import type { Disk } from '../../env/disk/disk.ts'
 import {
   DELETED_SUFFIX,
   fileName,
@@ -6,10 +6,10 @@ import {
   LOG_SUFFIX,
   TIME_INDEX_SUFFIX,
   TXN_INDEX_SUFFIX,
-} from '../file-names.js'
-import { OffsetIndex } from '../index/offset-index.js'
-import { TimeIndex, type TimestampOffset } from '../index/time-index.js'
-import { type AbortedTxn, TransactionIndex } from '../index/transaction-index.js'
+} from '../file-names.ts'
+import { OffsetIndex } from '../index/offset-index.ts'
+import { TimeIndex, type TimestampOffset } from '../index/time-index.ts'
+import { type AbortedTxn, TransactionIndex } from '../index/transaction-index.ts'
 
 /**
  * The three indexes of a segment. The active segment's are kept in memory and written when it is rolled or
@@ -21,13 +21,17 @@ export class SegmentIndexes implements IndexHolder {
   #txns: TransactionIndex | undefined
   #isActive = false
   #isChanged = false
+  private readonly disk: Disk
+  private readonly cache: IndexCache
+  private readonly files: SegmentFiles
+  private readonly baseOffset: number
 
-  constructor(
-    private readonly disk: Disk,
-    private readonly cache: IndexCache,
-    private readonly files: SegmentFiles,
-    private readonly baseOffset: number,
-  ) {}
+  constructor(disk: Disk, cache: IndexCache, files: SegmentFiles, baseOffset: number) {
+    this.disk = disk
+    this.cache = cache
+    this.files = files
+    this.baseOffset = baseOffset
+  }
 
   get offsets(): OffsetIndex {
     if (this.#offsets === undefined) this.#load()
@@ -184,13 +188,18 @@ const FILE_SUFFIXES = [LOG_SUFFIX, INDEX_SUFFIX, TIME_INDEX_SUFFIX, TXN_INDEX_SU
 
 /** The current names of a segment's files. */
 export class SegmentFiles {
+  private readonly disk: Disk
+  directory: string
+  private readonly baseOffset: number
+  private suffix
+
   /** @param suffix an extra suffix, such as `.cleaned`, while the segment is not part of the log */
-  constructor(
-    private readonly disk: Disk,
-    public directory: string,
-    private readonly baseOffset: number,
-    private suffix = '',
-  ) {}
+  constructor(disk: Disk, directory: string, baseOffset: number, suffix = '') {
+    this.disk = disk
+    this.directory = directory
+    this.baseOffset = baseOffset
+    this.suffix = suffix
+  }
 
   /** Whether the files are deleted or scheduled for deletion. */
   get areDeleted(): boolean {
@@ -229,8 +238,11 @@ const DEFAULT_MAX_BYTES = 64 * 1024 * 1024
 export class IndexCache {
   readonly #holders = new Map<IndexHolder, number>()
   #bytes = 0
+  private readonly maxBytes
 
-  constructor(private readonly maxBytes = DEFAULT_MAX_BYTES) {}
+  constructor(maxBytes = DEFAULT_MAX_BYTES) {
+    this.maxBytes = maxBytes
+  }
 
   get bytes(): number {
     return this.#bytes

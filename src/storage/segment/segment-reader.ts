@@ -1,8 +1,8 @@
-import { ErrorCode, KafkaError } from '../../protocol/errors.js'
-import { batchSize, HEADER_SIZE, lastOffset } from '../../protocol/records/batch.js'
-import type { BufferPool } from '../../util/buffer-pool.js'
-import type { LogSlice } from '../log/log.js'
-import type { LogSegment } from './segment.js'
+import { ErrorCode, KafkaError } from '../../protocol/errors.ts'
+import { batchSize, HEADER_SIZE, lastOffset } from '../../protocol/records/batch.ts'
+import type { BufferPool } from '../../util/buffer-pool.ts'
+import type { LogSlice } from '../log/log.ts'
+import type { LogSegment } from './segment.ts'
 
 /** Bytes to read before the slice if the index does not bound the distance to its first batch. */
 const UNKNOWN_GAP_BYTES = 8 * 1024
@@ -26,13 +26,14 @@ export interface SegmentRead {
 
 class PooledSlice implements LogSlice {
   #buffer: Buffer | undefined
+  readonly records: Buffer
+  readonly firstEntryIncomplete: boolean
+  private readonly pool: BufferPool
 
-  constructor(
-    readonly records: Buffer,
-    readonly firstEntryIncomplete: boolean,
-    buffer: Buffer,
-    private readonly pool: BufferPool,
-  ) {
+  constructor(records: Buffer, firstEntryIncomplete: boolean, buffer: Buffer, pool: BufferPool) {
+    this.records = records
+    this.firstEntryIncomplete = firstEntryIncomplete
+    this.pool = pool
     this.#buffer = buffer
   }
 

@@ -1,5 +1,5 @@
-import type { DiskFile } from '../../env/disk/disk.js'
-import type { Slices } from '../../env/time/scheduler.js'
+import type { DiskFile } from '../../env/disk/disk.ts'
+import type { Slices } from '../../env/time/scheduler.ts'
 import {
   batchSize,
   HEADER_SIZE,
@@ -9,12 +9,12 @@ import {
   MAGIC_V2,
   magic,
   partitionLeaderEpoch,
-} from '../../protocol/records/batch.js'
-import type { LeaderEpochCache } from '../log/leader-epoch-cache.js'
-import type { LogConfig } from '../log/log-config.js'
-import type { ProducerState } from '../producer/producer-state.js'
-import { scanBatches } from './batch-scan.js'
-import type { LogSegment } from './segment.js'
+} from '../../protocol/records/batch.ts'
+import type { LeaderEpochCache } from '../log/leader-epoch-cache.ts'
+import type { LogConfig } from '../log/log-config.ts'
+import type { ProducerState } from '../producer/producer-state.ts'
+import { scanBatches } from './batch-scan.ts'
+import type { LogSegment } from './segment.ts'
 
 /** Minimum size in bytes of a v0 or v1 message, without its offset and size fields. */
 const MIN_OLD_BATCH_BYTES = 14

@@ -1,16 +1,16 @@
-import type { DiskCallback } from '../../env/disk/disk.js'
-import { PARTITION_METADATA_FILE } from '../file-names.js'
-import type { AppendQueue } from '../log/append-queue.js'
-import type { LogAvailability } from '../log/log-availability.js'
-import { type LogConfig, maxSegmentMs } from '../log/log-config.js'
-import type { LogContext, LogLocation } from '../log/log-context.js'
-import type { LoadedLog, LogOffsets } from '../log/log-files.js'
-import { encodePartitionMetadata } from '../log/log-files.js'
-import type { LogFlusher } from '../log/log-flusher.js'
-import { hasBatches, markStray } from '../log/stray-directory.js'
-import type { BatchAnalysis } from '../validation/batch-analysis.js'
-import { type RollMarker, rollMarkerPath } from './roll-marker.js'
-import { LogSegment } from './segment.js'
+import type { DiskCallback } from '../../env/disk/disk.ts'
+import { PARTITION_METADATA_FILE } from '../file-names.ts'
+import type { AppendQueue } from '../log/append-queue.ts'
+import type { LogAvailability } from '../log/log-availability.ts'
+import { type LogConfig, maxSegmentMs } from '../log/log-config.ts'
+import type { LogContext, LogLocation } from '../log/log-context.ts'
+import type { LoadedLog, LogOffsets } from '../log/log-files.ts'
+import { encodePartitionMetadata } from '../log/log-files.ts'
+import type { LogFlusher } from '../log/log-flusher.ts'
+import { hasBatches, markStray } from '../log/stray-directory.ts'
+import type { BatchAnalysis } from '../validation/batch-analysis.ts'
+import { type RollMarker, rollMarkerPath } from './roll-marker.ts'
+import { LogSegment } from './segment.ts'
 
 /** The parts of a log that {@link SegmentRoller} uses. */
 export interface RolledLog extends LogLocation {
@@ -34,13 +34,16 @@ export class SegmentRoller {
   readonly #unsealed: UnsealedSegment[] = []
   readonly #recoveredMarkers: RollMarker[]
   #jitterMs: number
+  private readonly context: LogContext
+  private readonly log: RolledLog
+  private readonly flusher: LogFlusher
+  private readonly queue: AppendQueue
 
-  constructor(
-    private readonly context: LogContext,
-    private readonly log: RolledLog,
-    private readonly flusher: LogFlusher,
-    private readonly queue: AppendQueue,
-  ) {
+  constructor(context: LogContext, log: RolledLog, flusher: LogFlusher, queue: AppendQueue) {
+    this.context = context
+    this.log = log
+    this.flusher = flusher
+    this.queue = queue
     this.#recoveredMarkers = [...log.files.rollMarkers]
     this.#jitterMs = this.#drawJitter()
   }

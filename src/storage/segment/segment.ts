@@ -1,21 +1,21 @@
-import { type DiskCallback, DiskError, type DiskFile } from '../../env/disk/disk.js'
+import { type DiskCallback, DiskError, type DiskFile } from '../../env/disk/disk.ts'
 import {
   baseOffset,
   batchSize,
   lastOffset,
   maxTimestamp,
   NO_TIMESTAMP,
-} from '../../protocol/records/batch.js'
-import { invariant } from '../../util/invariant.js'
-import { DELETED_SUFFIX, LOG_SUFFIX } from '../file-names.js'
-import type { OffsetIndex } from '../index/offset-index.js'
-import type { TimeIndex, TimestampOffset } from '../index/time-index.js'
-import type { AbortedTxn, TransactionIndex } from '../index/transaction-index.js'
-import type { LogConfig } from '../log/log-config.js'
-import type { LogContext } from '../log/log-context.js'
-import { scanHeaders } from './batch-scan.js'
-import { PlainBatches } from './plain-batches.js'
-import { SegmentFiles, SegmentIndexes } from './segment-indexes.js'
+} from '../../protocol/records/batch.ts'
+import { invariant } from '../../util/invariant.ts'
+import { DELETED_SUFFIX, LOG_SUFFIX } from '../file-names.ts'
+import type { OffsetIndex } from '../index/offset-index.ts'
+import type { TimeIndex, TimestampOffset } from '../index/time-index.ts'
+import type { AbortedTxn, TransactionIndex } from '../index/transaction-index.ts'
+import type { LogConfig } from '../log/log-config.ts'
+import type { LogContext } from '../log/log-context.ts'
+import { scanHeaders } from './batch-scan.ts'
+import { PlainBatches } from './plain-batches.ts'
+import { SegmentFiles, SegmentIndexes } from './segment-indexes.ts'
 
 /** A log file and its indexes (Kafka's `LogSegment`). The last segment of a log is the active one. */
 export class LogSegment {
@@ -40,14 +40,18 @@ export class LogSegment {
   /** Timestamp of the first batch, which determines the segment's age. Undefined until it has been read. */
   #firstTimestamp: number | undefined
   #modifiedMs: number | undefined
+  private readonly context: LogContext
+  readonly baseOffset: number
 
   private constructor(
-    private readonly context: LogContext,
+    context: LogContext,
     directory: string,
-    readonly baseOffset: number,
+    baseOffset: number,
     size: number,
     suffix = '',
   ) {
+    this.context = context
+    this.baseOffset = baseOffset
     this.size = size
     this.visibleSize = size
     this.createdMs = context.clock.now()

@@ -1,4 +1,4 @@
-import { ErrorCode, KafkaError } from '../../protocol/errors.js'
+import { ErrorCode, KafkaError } from '../../protocol/errors.ts'
 import {
   baseOffset,
   lastOffset,
@@ -8,7 +8,7 @@ import {
   nextBatch,
   setBaseOffset,
   setPartitionLeaderEpoch,
-} from '../../protocol/records/batch.js'
+} from '../../protocol/records/batch.ts'
 
 /** A summary of batches that are about to be appended. */
 export interface BatchAnalysis {

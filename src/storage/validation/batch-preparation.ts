@@ -1,16 +1,16 @@
-import type { Executor, Job } from '../../env/threads/executor.js'
-import { KafkaError } from '../../protocol/errors.js'
-import { once } from '../../protocol/once.js'
-import { CompressionType, compressionType, HEADER_SIZE } from '../../protocol/records/batch.js'
-import { decompressInto, MAX_BUFFERED_BYTES } from '../../protocol/records/compression.js'
-import { TooLargeError } from '../../protocol/records/record-error.js'
-import { RejectionError } from '../../protocol/rejection.js'
+import type { Executor, Job } from '../../env/threads/executor.ts'
+import { KafkaError } from '../../protocol/errors.ts'
+import { once } from '../../protocol/once.ts'
+import { CompressionType, compressionType, HEADER_SIZE } from '../../protocol/records/batch.ts'
+import { decompressInto, MAX_BUFFERED_BYTES } from '../../protocol/records/compression.ts'
+import { TooLargeError } from '../../protocol/records/record-error.ts'
+import { RejectionError } from '../../protocol/rejection.ts'
 import {
   canReadInline,
   MAX_INLINE_DECOMPRESSED_BYTES,
   maxInlineCompressionBytes,
-} from '../inline-limits.js'
-import { applyRules, checkBatch, rebuildBatch, rebuildLargeBatch } from './log-validator.js'
+} from '../inline-limits.ts'
+import { applyRules, checkBatch, rebuildBatch, rebuildLargeBatch } from './log-validator.ts'
 import {
   type CheckedRecords,
   checkContent,
@@ -18,8 +18,8 @@ import {
   contentOf,
   mustRebuild,
   type RecordRules,
-} from './record-check.js'
-import { RecordValidationError } from './record-validation-error.js'
+} from './record-check.ts'
+import { RecordValidationError } from './record-validation-error.ts'
 
 /** A validated batch that still needs its offsets and leader epoch. */
 export interface PreparedBatch {

@@ -1,4 +1,4 @@
-import { ErrorCode } from '../../protocol/errors.js'
+import { ErrorCode } from '../../protocol/errors.ts'
 import {
   baseOffset,
   baseSequence,
@@ -26,15 +26,15 @@ import {
   setMaxTimestamp,
   TimestampType,
   timestampType,
-} from '../../protocol/records/batch.js'
-import { buildBatch } from '../../protocol/records/builder.js'
-import { compressStream, decompressStream } from '../../protocol/records/compression.js'
-import { rewriteRecords, withCompression } from '../../protocol/records/recompression.js'
-import { recordsOf } from '../../protocol/records/record.js'
-import { corrupt, invalid, malformedBatch } from '../../protocol/records/record-error.js'
-import { RejectionError } from '../../protocol/rejection.js'
-import type { ValidationConfig } from './record-check.js'
-import { type CheckedRecords, mustRebuild, type RecordRules } from './record-check.js'
+} from '../../protocol/records/batch.ts'
+import { buildBatch } from '../../protocol/records/builder.ts'
+import { compressStream, decompressStream } from '../../protocol/records/compression.ts'
+import { rewriteRecords, withCompression } from '../../protocol/records/recompression.ts'
+import { recordsOf } from '../../protocol/records/record.ts'
+import { corrupt, invalid, malformedBatch } from '../../protocol/records/record-error.ts'
+import { RejectionError } from '../../protocol/rejection.ts'
+import type { ValidationConfig } from './record-check.ts'
+import { type CheckedRecords, mustRebuild, type RecordRules } from './record-check.ts'
 
 /** A valid batch. The log still has to assign its offsets and leader epoch. */
 export interface ValidatedBatch {

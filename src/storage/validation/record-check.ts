@@ -1,4 +1,4 @@
-import { ErrorCode, KafkaError } from '../../protocol/errors.js'
+import { ErrorCode, KafkaError } from '../../protocol/errors.ts'
 import {
   baseTimestamp,
   CompressionType,
@@ -8,18 +8,18 @@ import {
   recordsCount,
   TimestampType,
   timestampType,
-} from '../../protocol/records/batch.js'
-import { recordBytes } from '../../protocol/records/record.js'
-import { invalid, malformedBatch, TooLargeError } from '../../protocol/records/record-error.js'
+} from '../../protocol/records/batch.ts'
+import { recordBytes } from '../../protocol/records/record.ts'
+import { invalid, malformedBatch, TooLargeError } from '../../protocol/records/record-error.ts'
 import {
   RecordCursor,
   type RecordOutline,
   scanRecords,
-} from '../../protocol/records/record-scan.js'
-import { type RecordSurvey, surveyRecords } from '../../protocol/records/record-survey.js'
-import { sizeOfVarint } from '../../protocol/records/varint.js'
-import { RejectionError } from '../../protocol/rejection.js'
-import { type RejectedRecord, rejectRecords } from './record-validation-error.js'
+} from '../../protocol/records/record-scan.ts'
+import { type RecordSurvey, surveyRecords } from '../../protocol/records/record-survey.ts'
+import { sizeOfVarint } from '../../protocol/records/varint.ts'
+import { RejectionError } from '../../protocol/rejection.ts'
+import { type RejectedRecord, rejectRecords } from './record-validation-error.ts'
 
 /** The topic configs that apply to produced batches. */
 export interface ValidationConfig {

@@ -1,6 +1,6 @@
-import { ErrorCode } from '../../protocol/errors.js'
-import { NO_TIMESTAMP, TimestampType } from '../../protocol/records/batch.js'
-import { RejectionError, type RejectionReason } from '../../protocol/rejection.js'
+import { ErrorCode } from '../../protocol/errors.ts'
+import { NO_TIMESTAMP, TimestampType } from '../../protocol/records/batch.ts'
+import { RejectionError, type RejectionReason } from '../../protocol/rejection.ts'
 
 /** The error of one record in a produced batch (KIP-467). */
 export interface RecordError {
@@ -17,13 +17,12 @@ const SHOWN_ERRORS = 3
  * only Produce error whose message is sent to the client.
  */
 export class RecordValidationError extends RejectionError {
+  readonly recordErrors: readonly RecordError[]
+
   /** @param code INVALID_TIMESTAMP or INVALID_RECORD */
-  constructor(
-    code: ErrorCode,
-    reason: RejectionReason,
-    readonly recordErrors: readonly RecordError[],
-  ) {
+  constructor(code: ErrorCode, reason: RejectionReason, recordErrors: readonly RecordError[]) {
     super(code, reason, messageOf(code, recordErrors))
+    this.recordErrors = recordErrors
     this.name = 'RecordValidationError'
   }
 }

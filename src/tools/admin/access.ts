@@ -1,21 +1,21 @@
-import type { RequestClient } from '../../client/node-client.js'
-import type { Random } from '../../env/random.js'
-import { ErrorCode, KafkaError, requireNone } from '../../protocol/errors.js'
+import type { RequestClient } from '../../client/node-client.ts'
+import type { Random } from '../../env/random.ts'
+import { ErrorCode, KafkaError, requireNone } from '../../protocol/errors.ts'
 import {
   AlterUserScramCredentialsRequest,
   AlterUserScramCredentialsResponse,
-} from '../../protocol/schema/alter-user-scram-credentials.js'
-import { CreateAclsRequest, CreateAclsResponse } from '../../protocol/schema/create-acls.js'
-import { DeleteAclsRequest, DeleteAclsResponse } from '../../protocol/schema/delete-acls.js'
-import { DescribeAclsRequest, DescribeAclsResponse } from '../../protocol/schema/describe-acls.js'
+} from '../../protocol/schema/alter-user-scram-credentials.ts'
+import { CreateAclsRequest, CreateAclsResponse } from '../../protocol/schema/create-acls.ts'
+import { DeleteAclsRequest, DeleteAclsResponse } from '../../protocol/schema/delete-acls.ts'
+import { DescribeAclsRequest, DescribeAclsResponse } from '../../protocol/schema/describe-acls.ts'
 import {
   DescribeUserScramCredentialsRequest,
   DescribeUserScramCredentialsResponse,
-} from '../../protocol/schema/describe-user-scram-credentials.js'
-import { aclName } from '../../security/acl/acl-codes.js'
-import { randomText, saltedPassword } from '../../security/sasl/scram/formulas.js'
-import { ScramMechanism } from '../../security/sasl/scram/mechanism.js'
-import { requireAllApplied } from './changes.js'
+} from '../../protocol/schema/describe-user-scram-credentials.ts'
+import { aclName } from '../../security/acl/acl-codes.ts'
+import { randomText, saltedPassword } from '../../security/sasl/scram/formulas.ts'
+import { ScramMechanism } from '../../security/sasl/scram/mechanism.ts'
+import { requireAllApplied } from './changes.ts'
 
 const ACLS_VERSION = 3
 const SCRAM_VERSION = 0

@@ -1,40 +1,40 @@
-import type { RequestClient } from '../../client/node-client.js'
-import { MAX_RECORDS_PER_USER_OP } from '../../controller/decision.js'
-import { ConfigResourceType } from '../../metadata/config/resource.js'
-import { ErrorCode, errorName, KafkaError } from '../../protocol/errors.js'
+import type { RequestClient } from '../../client/node-client.ts'
+import { MAX_RECORDS_PER_USER_OP } from '../../controller/decision.ts'
+import { ConfigResourceType } from '../../metadata/config/resource.ts'
+import { ErrorCode, errorName, KafkaError } from '../../protocol/errors.ts'
 import {
   AlterShareGroupOffsetsRequest,
   AlterShareGroupOffsetsResponse,
-} from '../../protocol/schema/alter-share-group-offsets.js'
+} from '../../protocol/schema/alter-share-group-offsets.ts'
 import {
   CreatePartitionsRequest,
   CreatePartitionsResponse,
-} from '../../protocol/schema/create-partitions.js'
-import { CreateTopicsRequest, CreateTopicsResponse } from '../../protocol/schema/create-topics.js'
-import { DeleteGroupsRequest, DeleteGroupsResponse } from '../../protocol/schema/delete-groups.js'
-import { DeleteTopicsRequest, DeleteTopicsResponse } from '../../protocol/schema/delete-topics.js'
+} from '../../protocol/schema/create-partitions.ts'
+import { CreateTopicsRequest, CreateTopicsResponse } from '../../protocol/schema/create-topics.ts'
+import { DeleteGroupsRequest, DeleteGroupsResponse } from '../../protocol/schema/delete-groups.ts'
+import { DeleteTopicsRequest, DeleteTopicsResponse } from '../../protocol/schema/delete-topics.ts'
 import {
   FindCoordinatorRequest,
   FindCoordinatorResponse,
-} from '../../protocol/schema/find-coordinator.js'
+} from '../../protocol/schema/find-coordinator.ts'
 import {
   InitProducerIdRequest,
   InitProducerIdResponse,
-} from '../../protocol/schema/init-producer-id.js'
+} from '../../protocol/schema/init-producer-id.ts'
 import {
   WriteTxnMarkersRequest,
   WriteTxnMarkersResponse,
-} from '../../protocol/schema/write-txn-markers.js'
-import { groupByTopic } from '../../protocol/topic-partition.js'
-import type { Brokers } from '../cluster-client/brokers.js'
-import { commitOffsets } from '../cluster-client/group-offsets.js'
-import { queryPartition } from '../cluster-client/partition-query.js'
-import { applyConcurrently, type Outcome, requireAllApplied } from './changes.js'
-import { alterConfigs } from './configs.js'
-import { DELETE_RECORDS } from './delete-records.js'
-import { requireEmpty } from './groups.js'
-import { removeMembers } from './remove-members.js'
-import type { GroupDescription, OffsetToCommit } from './views.js'
+} from '../../protocol/schema/write-txn-markers.ts'
+import { groupByTopic } from '../../protocol/topic-partition.ts'
+import type { Brokers } from '../cluster-client/brokers.ts'
+import { commitOffsets } from '../cluster-client/group-offsets.ts'
+import { queryPartition } from '../cluster-client/partition-query.ts'
+import { applyConcurrently, type Outcome, requireAllApplied } from './changes.ts'
+import { alterConfigs } from './configs.ts'
+import { DELETE_RECORDS } from './delete-records.ts'
+import { requireEmpty } from './groups.ts'
+import { removeMembers } from './remove-members.ts'
+import type { GroupDescription, OffsetToCommit } from './views.ts'
 
 const CREATE_TOPICS_VERSION = 7
 const CREATE_PARTITIONS_VERSION = 3
@@ -81,7 +81,11 @@ export interface OpenTransaction extends ProducerIdentity {
 
 /** Administrative operations on a cluster. Error responses are thrown as KafkaError. */
 export class Admin {
-  constructor(private readonly brokers: () => Brokers) {}
+  private readonly brokers: () => Brokers
+
+  constructor(brokers: () => Brokers) {
+    this.brokers = brokers
+  }
 
   async createTopics(topics: readonly TopicToCreate[], client?: RequestClient): Promise<void> {
     if (topics.length === 0) return

@@ -1,10 +1,10 @@
 // Reports the state in which an operation with several changes has failed.
 
-import { isRetriable } from '../../client/retry.js'
-import { NetworkError } from '../../env/net/network.js'
-import { ErrorCode, KafkaError } from '../../protocol/errors.js'
-import { addToMessage } from '../../util/error-message.js'
-import { listed } from '../../util/format.js'
+import { isRetriable } from '../../client/retry.ts'
+import { NetworkError } from '../../env/net/network.ts'
+import { ErrorCode, KafkaError } from '../../protocol/errors.ts'
+import { addToMessage } from '../../util/error-message.ts'
+import { listed } from '../../util/format.ts'
 
 const MAX_LISTED = 20
 

@@ -1,15 +1,15 @@
-import type { RequestClient } from '../../client/node-client.js'
-import { ConfigResourceType } from '../../metadata/config/resource.js'
-import { ErrorCode, errorName, KafkaError } from '../../protocol/errors.js'
+import type { RequestClient } from '../../client/node-client.ts'
+import { ConfigResourceType } from '../../metadata/config/resource.ts'
+import { ErrorCode, errorName, KafkaError } from '../../protocol/errors.ts'
 import {
   DescribeConfigsRequest,
   DescribeConfigsResponse,
-} from '../../protocol/schema/describe-configs.js'
+} from '../../protocol/schema/describe-configs.ts'
 import {
   IncrementalAlterConfigsRequest,
   IncrementalAlterConfigsResponse,
-} from '../../protocol/schema/incremental-alter-configs.js'
-import type { Brokers } from '../cluster-client/brokers.js'
+} from '../../protocol/schema/incremental-alter-configs.ts'
+import type { Brokers } from '../cluster-client/brokers.ts'
 
 const DESCRIBE_CONFIGS_VERSION = 4
 const ALTER_CONFIGS_VERSION = 1

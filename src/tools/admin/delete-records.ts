@@ -1,10 +1,10 @@
 import {
   DeleteRecordsRequest,
   DeleteRecordsResponse,
-} from '../../protocol/schema/delete-records.js'
-import { groupByTopic, type TopicPartition } from '../../protocol/topic-partition.js'
-import type { PartitionQuery } from '../cluster-client/brokers.js'
-import { inOrderOf } from '../cluster-client/partition-query.js'
+} from '../../protocol/schema/delete-records.ts'
+import { groupByTopic, type TopicPartition } from '../../protocol/topic-partition.ts'
+import type { PartitionQuery } from '../cluster-client/brokers.ts'
+import { inOrderOf } from '../cluster-client/partition-query.ts'
 
 const DELETE_RECORDS_VERSION = 2
 const TIMEOUT_MS = 30_000

@@ -1,8 +1,8 @@
-import { type Clock, pause } from '../../env/time/clock.js'
-import { ErrorCode, KafkaError } from '../../protocol/errors.js'
-import type { ClusterClient } from '../cluster-client/cluster-client.js'
-import { withFailureNote } from './changes.js'
-import { type Assignment, listReassignments, reassign } from './reassignments.js'
+import { type Clock, pause } from '../../env/time/clock.ts'
+import { ErrorCode, KafkaError } from '../../protocol/errors.ts'
+import type { ClusterClient } from '../cluster-client/cluster-client.ts'
+import { withFailureNote } from './changes.ts'
+import { type Assignment, listReassignments, reassign } from './reassignments.ts'
 
 /** Limits concurrent reassignments, to leave bandwidth for client traffic. */
 const MAX_CONCURRENT_MOVES = 100

@@ -1,16 +1,16 @@
-import type { RequestClient } from '../../client/node-client.js'
-import { ErrorCode, KafkaError, requireNone } from '../../protocol/errors.js'
+import type { RequestClient } from '../../client/node-client.ts'
+import { ErrorCode, KafkaError, requireNone } from '../../protocol/errors.ts'
 import {
   ConsumerGroupDescribeRequest,
   ConsumerGroupDescribeResponse,
-} from '../../protocol/schema/consumer-group-describe.js'
+} from '../../protocol/schema/consumer-group-describe.ts'
 import {
   DescribeGroupsRequest,
   DescribeGroupsResponse,
-} from '../../protocol/schema/describe-groups.js'
-import { ListGroupsRequest, ListGroupsResponse } from '../../protocol/schema/list-groups.js'
-import { ifSupported } from './if-supported.js'
-import type { GroupDescription } from './views.js'
+} from '../../protocol/schema/describe-groups.ts'
+import { ListGroupsRequest, ListGroupsResponse } from '../../protocol/schema/list-groups.ts'
+import { ifSupported } from './if-supported.ts'
+import type { GroupDescription } from './views.ts'
 
 const LIST_VERSION = 5
 const CONSUMER_DESCRIBE_VERSION = 1

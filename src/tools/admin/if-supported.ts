@@ -1,4 +1,4 @@
-import { ErrorCode, KafkaError } from '../../protocol/errors.js'
+import { ErrorCode, KafkaError } from '../../protocol/errors.ts'
 
 /** Resolves to undefined if the broker does not support the request. */
 export async function ifSupported<T>(response: Promise<T>): Promise<T | undefined> {

@@ -1,7 +1,7 @@
-import { ErrorCode, errorName, KafkaError } from '../../protocol/errors.js'
-import type { LogRecord } from '../../protocol/records/record.js'
-import type { TopicPartition } from '../../protocol/topic-partition.js'
-import { base64IfBinary } from '../http/json.js'
+import { ErrorCode, errorName, KafkaError } from '../../protocol/errors.ts'
+import type { LogRecord } from '../../protocol/records/record.ts'
+import type { TopicPartition } from '../../protocol/topic-partition.ts'
+import { base64IfBinary } from '../http/json.ts'
 import {
   anyObject,
   anything,
@@ -16,10 +16,10 @@ import {
   object,
   oneOf,
   text,
-} from '../http/schema.js'
-import { gapText, type ListingGap } from './inspect/coordinators.js'
-import { recordTexts } from './inspect/record-view.js'
-import type { GroupState, PartitionView, RecordView } from './views.js'
+} from '../http/schema.ts'
+import { gapText, type ListingGap } from './inspect/coordinators.ts'
+import { recordTexts } from './inspect/record-view.ts'
+import type { GroupState, PartitionView, RecordView } from './views.ts'
 
 const MAX_INT32 = 2 ** 31 - 1
 

@@ -1,4 +1,4 @@
-import type { OffsetToCommit } from './views.js'
+import type { OffsetToCommit } from './views.ts'
 
 /** Offsets by topic, then by partition. A single number applies to all partitions. */
 export type OffsetsByTopic = Readonly<Record<string, number | Readonly<Record<number, number>>>>

@@ -1,9 +1,9 @@
 import {
   OffsetForLeaderEpochRequest,
   OffsetForLeaderEpochResponse,
-} from '../../protocol/schema/offset-for-leader-epoch.js'
-import { groupByTopic } from '../../protocol/topic-partition.js'
-import type { ClusterClient } from '../cluster-client/cluster-client.js'
+} from '../../protocol/schema/offset-for-leader-epoch.ts'
+import { groupByTopic } from '../../protocol/topic-partition.ts'
+import type { ClusterClient } from '../cluster-client/cluster-client.ts'
 import {
   EARLIEST,
   LATEST,
@@ -13,10 +13,10 @@ import {
   queryLeaders,
   READ_COMMITTED,
   timestampQuery,
-} from '../cluster-client/list-offsets.js'
-import { type LedPartition, partitionsIn, requireKnown } from '../cluster-client/metadata.js'
-import { ifSupported } from './if-supported.js'
-import type { PartitionView } from './views.js'
+} from '../cluster-client/list-offsets.ts'
+import { type LedPartition, partitionsIn, requireKnown } from '../cluster-client/metadata.ts'
+import { ifSupported } from './if-supported.ts'
+import type { PartitionView } from './views.ts'
 
 const OFFSET_FOR_LEADER_EPOCH_VERSION = 4
 const CONSUMER = -1

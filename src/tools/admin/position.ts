@@ -1,22 +1,22 @@
-import { isRetriablePartitionError } from '../../client/retry.js'
-import { partitionName, type TopicPartition } from '../../protocol/topic-partition.js'
-import type { Brokers } from '../cluster-client/brokers.js'
-import type { ClusterClient } from '../cluster-client/cluster-client.js'
-import type { OffsetRange } from '../cluster-client/consumer/fetched-records.js'
+import { isRetriablePartitionError } from '../../client/retry.ts'
+import { partitionName, type TopicPartition } from '../../protocol/topic-partition.ts'
+import type { Brokers } from '../cluster-client/brokers.ts'
+import type { ClusterClient } from '../cluster-client/cluster-client.ts'
+import type { OffsetRange } from '../cluster-client/consumer/fetched-records.ts'
 import {
   findRecord,
   findTime,
   type SearchOptions,
   type SearchResult,
-} from '../cluster-client/consumer/record-search.js'
+} from '../cluster-client/consumer/record-search.ts'
 import {
   EARLIEST,
   LATEST,
   offsetIn,
   queryLeaders,
   timestampQuery,
-} from '../cluster-client/list-offsets.js'
-import { partitionsIn } from '../cluster-client/metadata.js'
+} from '../cluster-client/list-offsets.ts'
+import { partitionsIn } from '../cluster-client/metadata.ts'
 
 /** A position in each partition. */
 export type Position =

@@ -1,13 +1,13 @@
-import type { RequestClient } from '../../client/node-client.js'
-import { type Clock, withTimeout } from '../../env/time/clock.js'
-import { ErrorCode, KafkaError, requireNone } from '../../protocol/errors.js'
-import { METADATA_TOPIC } from '../../protocol/metadata-topic.js'
+import type { RequestClient } from '../../client/node-client.ts'
+import { type Clock, withTimeout } from '../../env/time/clock.ts'
+import { ErrorCode, KafkaError, requireNone } from '../../protocol/errors.ts'
+import { METADATA_TOPIC } from '../../protocol/metadata-topic.ts'
 import {
   DescribeQuorumRequest,
   DescribeQuorumResponse,
-} from '../../protocol/schema/describe-quorum.js'
-import { AclOperation } from '../../security/authorizer.js'
-import { describeCluster } from '../cluster-client/describe-cluster.js'
+} from '../../protocol/schema/describe-quorum.ts'
+import { AclOperation } from '../../security/authorizer.ts'
+import { describeCluster } from '../cluster-client/describe-cluster.ts'
 
 /** The first version with replica directory ids and voter endpoints. */
 const DESCRIBE_QUORUM_VERSION = 2

@@ -1,14 +1,14 @@
-import { ErrorCode, errorName, requireNone } from '../../protocol/errors.js'
+import { ErrorCode, errorName, requireNone } from '../../protocol/errors.ts'
 import {
   AlterPartitionReassignmentsRequest,
   AlterPartitionReassignmentsResponse,
-} from '../../protocol/schema/alter-partition-reassignments.js'
+} from '../../protocol/schema/alter-partition-reassignments.ts'
 import {
   ListPartitionReassignmentsRequest,
   ListPartitionReassignmentsResponse,
-} from '../../protocol/schema/list-partition-reassignments.js'
-import { groupByTopic, partitionName, type TopicPartition } from '../../protocol/topic-partition.js'
-import type { ClusterClient } from '../cluster-client/cluster-client.js'
+} from '../../protocol/schema/list-partition-reassignments.ts'
+import { groupByTopic, partitionName, type TopicPartition } from '../../protocol/topic-partition.ts'
+import type { ClusterClient } from '../cluster-client/cluster-client.ts'
 
 const LIST_VERSION = 0
 

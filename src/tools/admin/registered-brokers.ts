@@ -1,6 +1,6 @@
-import type { ClusterClient } from '../cluster-client/cluster-client.js'
-import { describeAllBrokers } from '../cluster-client/describe-cluster.js'
-import { ifSupported } from './if-supported.js'
+import type { ClusterClient } from '../cluster-client/cluster-client.ts'
+import { describeAllBrokers } from '../cluster-client/describe-cluster.ts'
+import { ifSupported } from './if-supported.ts'
 
 export interface RegisteredBroker {
   readonly nodeId: number

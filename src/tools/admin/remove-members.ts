@@ -1,18 +1,18 @@
-import type { RequestClient } from '../../client/node-client.js'
+import type { RequestClient } from '../../client/node-client.ts'
 import {
   ConsumerGroupHeartbeatRequest,
   ConsumerGroupHeartbeatResponse,
-} from '../../protocol/schema/consumer-group-heartbeat.js'
-import { LeaveGroupRequest, LeaveGroupResponse } from '../../protocol/schema/leave-group.js'
+} from '../../protocol/schema/consumer-group-heartbeat.ts'
+import { LeaveGroupRequest, LeaveGroupResponse } from '../../protocol/schema/leave-group.ts'
 import {
   ShareGroupHeartbeatRequest,
   ShareGroupHeartbeatResponse,
-} from '../../protocol/schema/share-group-heartbeat.js'
+} from '../../protocol/schema/share-group-heartbeat.ts'
 import {
   StreamsGroupHeartbeatRequest,
   StreamsGroupHeartbeatResponse,
-} from '../../protocol/schema/streams-group-heartbeat.js'
-import type { GroupDescription, GroupMemberView } from './views.js'
+} from '../../protocol/schema/streams-group-heartbeat.ts'
+import type { GroupDescription, GroupMemberView } from './views.ts'
 
 const LEAVE_GROUP_VERSION = 5
 /** Member epoch of a leave request (KIP-848). */

@@ -1,19 +1,19 @@
-import type { RequestClient } from '../../client/node-client.js'
-import { ConfigResourceType } from '../../metadata/config/resource.js'
-import { ErrorCode, KafkaError, requireNone } from '../../protocol/errors.js'
+import type { RequestClient } from '../../client/node-client.ts'
+import { ConfigResourceType } from '../../metadata/config/resource.ts'
+import { ErrorCode, KafkaError, requireNone } from '../../protocol/errors.ts'
 import {
   RemoveRaftVoterRequest,
   RemoveRaftVoterResponse,
-} from '../../protocol/schema/remove-raft-voter.js'
+} from '../../protocol/schema/remove-raft-voter.ts'
 import {
   UnregisterBrokerRequest,
   UnregisterBrokerResponse,
-} from '../../protocol/schema/unregister-broker.js'
-import { NO_DIRECTORY_ID } from '../../raft/voter-set.js'
-import { type ClusterClient, UnreachableError } from '../cluster-client/cluster-client.js'
-import { withFailureNote } from './changes.js'
-import { describeConfigs } from './configs.js'
-import { describeQuorum } from './quorum.js'
+} from '../../protocol/schema/unregister-broker.ts'
+import { NO_DIRECTORY_ID } from '../../raft/voter-set.ts'
+import { type ClusterClient, UnreachableError } from '../cluster-client/cluster-client.ts'
+import { withFailureNote } from './changes.ts'
+import { describeConfigs } from './configs.ts'
+import { describeQuorum } from './quorum.ts'
 
 const ONLY_VERSION = 0
 const AUTO_JOIN = 'controller.quorum.auto.join.enable'

@@ -1,4 +1,4 @@
-import type { Clock, Timer } from '../../env/time/clock.js'
+import type { Clock, Timer } from '../../env/time/clock.ts'
 
 /** Changes within this interval are reported together. */
 const COALESCE_MS = 50
@@ -8,9 +8,12 @@ export class ChangeNotifier {
   revision = 0
   readonly #waiters = new Set<() => void>()
   #timer: Timer | undefined
+  private readonly clock: Clock
 
   /** @param clock the pacing clock */
-  constructor(private readonly clock: Clock) {}
+  constructor(clock: Clock) {
+    this.clock = clock
+  }
 
   /** @returns the new revision */
   add(): number {

@@ -1,6 +1,6 @@
-import { apis } from '../../protocol/apis.js'
-import { looksLikeToken } from '../../protocol/mistakes/credentials.js'
-import type { Exchange } from './exchange.js'
+import { apis } from '../../protocol/apis.ts'
+import { looksLikeToken } from '../../protocol/mistakes/credentials.ts'
+import type { Exchange } from './exchange.ts'
 
 /** Size of the API key, API version and correlation id. */
 const HEADER_START = 8

@@ -1,9 +1,9 @@
-import type { Peer } from '../../network/handler.js'
-import { ApiKey } from '../../protocol/api-keys.js'
-import { diagnosisOf, type FrameDiagnosis } from '../../protocol/mistakes/mistake.js'
-import { contentOf } from './content.js'
-import type { CapturedConnection, Exchange } from './exchange.js'
-import type { StoredExchange } from './stored-exchange.js'
+import type { Peer } from '../../network/handler.ts'
+import { ApiKey } from '../../protocol/api-keys.ts'
+import { diagnosisOf, type FrameDiagnosis } from '../../protocol/mistakes/mistake.ts'
+import { contentOf } from './content.ts'
+import type { CapturedConnection, Exchange } from './exchange.ts'
+import type { StoredExchange } from './stored-exchange.ts'
 
 /**
  * Maximum pending requests per connection. Only capture files exceed it, because they do not mark requests

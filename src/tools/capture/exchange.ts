@@ -1,7 +1,7 @@
-import type { RefusalCode } from '../../network/refusal-code.js'
-import type { ApiName } from '../../protocol/api-keys.js'
-import type { ErrorName } from '../../protocol/errors.js'
-import type { FrameDiagnosis } from '../../protocol/mistakes/mistake.js'
+import type { RefusalCode } from '../../network/refusal-code.ts'
+import type { ApiName } from '../../protocol/api-keys.ts'
+import type { ErrorName } from '../../protocol/errors.ts'
+import type { FrameDiagnosis } from '../../protocol/mistakes/mistake.ts'
 
 /** A request or response, without its size prefix. */
 export interface Frame {

@@ -1,8 +1,8 @@
-import { apiNamed } from '../../protocol/apis.js'
-import { ErrorCode } from '../../protocol/errors.js'
-import { nameMatcher } from '../../protocol/name-matcher.js'
-import type { Exchange } from './exchange.js'
-import { isRoutineExchange } from './retention.js'
+import { apiNamed } from '../../protocol/apis.ts'
+import { ErrorCode } from '../../protocol/errors.ts'
+import { nameMatcher } from '../../protocol/name-matcher.ts'
+import type { Exchange } from './exchange.ts'
+import { isRoutineExchange } from './retention.ts'
 
 /** An invalid filter expression. The message is shown to the user. */
 export class FilterError extends Error {

@@ -1,17 +1,17 @@
-import { ApiKey } from '../../protocol/api-keys.js'
-import { apis } from '../../protocol/apis.js'
+import { ApiKey } from '../../protocol/api-keys.ts'
+import { apis } from '../../protocol/apis.ts'
 import {
   type AnyField,
   elementType,
   type Fields,
   type WireType,
-} from '../../protocol/codec/field.js'
-import { responseVersion } from '../../protocol/codec/headers.js'
-import { type AnyMessage, ZERO_UUID } from '../../protocol/codec/index.js'
-import { hasVersion } from '../../protocol/codec/message.js'
-import { type ErrorName, errorName } from '../../protocol/errors.js'
-import type { Exchange } from './exchange.js'
-import { readRequest, readResponse } from './explain/story/reading.js'
+} from '../../protocol/codec/field.ts'
+import { responseVersion } from '../../protocol/codec/headers.ts'
+import { type AnyMessage, ZERO_UUID } from '../../protocol/codec/index.ts'
+import { hasVersion } from '../../protocol/codec/message.ts'
+import { type ErrorName, errorName } from '../../protocol/errors.ts'
+import type { Exchange } from './exchange.ts'
+import { readRequest, readResponse } from './explain/story/reading.ts'
 
 /** The values by which exchanges can be filtered. */
 export interface Findings {

@@ -1,4 +1,4 @@
-import { SIZE_BYTES } from '../../protocol/big-endian.js'
+import { SIZE_BYTES } from '../../protocol/big-endian.ts'
 
 /** The size of the smallest response. */
 const MIN_FRAME_BYTES = 4
@@ -33,16 +33,23 @@ export class FrameSplitter {
   #pieces: Buffer[] = []
   #kept = 0
   #fromMs = 0
+  private readonly isFrameStart: (bytes: Buffer) => boolean
+  private readonly maxBytes: number
+  private readonly onFrame: (frame: SplitFrame) => void
 
   /**
    * @param isFrameStart whether bytes look like the start of a frame, including its size prefix
    * @param maxBytes the maximum number of bytes retained per frame
    */
   constructor(
-    private readonly isFrameStart: (bytes: Buffer) => boolean,
-    private readonly maxBytes: number,
-    private readonly onFrame: (frame: SplitFrame) => void,
-  ) {}
+    isFrameStart: (bytes: Buffer) => boolean,
+    maxBytes: number,
+    onFrame: (frame: SplitFrame) => void,
+  ) {
+    this.isFrameStart = isFrameStart
+    this.maxBytes = maxBytes
+    this.onFrame = onFrame
+  }
 
   /** The incomplete frame received so far, with its size prefix; empty between frames. */
   get unfinished(): Buffer {

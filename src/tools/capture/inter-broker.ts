@@ -1,8 +1,8 @@
-import { hasVersion } from '../../protocol/codec/message.js'
-import { fetchingReplica } from '../../protocol/fetch-replica.js'
-import { FetchRequest } from '../../protocol/schema/fetch.js'
-import type { Exchange } from './exchange.js'
-import { readRequest } from './explain/story/reading.js'
+import { hasVersion } from '../../protocol/codec/message.ts'
+import { fetchingReplica } from '../../protocol/fetch-replica.ts'
+import { FetchRequest } from '../../protocol/schema/fetch.ts'
+import type { Exchange } from './exchange.ts'
+import { readRequest } from './explain/story/reading.ts'
 
 /** APIs that only brokers and controllers send. */
 const BROKER_APIS: ReadonlySet<string | undefined> = new Set([

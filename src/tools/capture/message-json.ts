@@ -1,6 +1,6 @@
-import type { Fields, WireType } from '../../protocol/codec/field.js'
-import { EncodeError } from '../../protocol/codec/index.js'
-import { buildBatch, type RecordInput } from '../../protocol/records/builder.js'
+import type { Fields, WireType } from '../../protocol/codec/field.ts'
+import { EncodeError } from '../../protocol/codec/index.ts'
+import { buildBatch, type RecordInput } from '../../protocol/records/builder.ts'
 
 /**
  * Converts JSON to message values for encoding. Bytes are a string or `{"base64": …}`, large integers may be

@@ -1,7 +1,7 @@
-import { yieldToEventLoop } from '../../env/time/scheduler.js'
-import { badRequest, notFound } from '../http/http-error.js'
-import type { Capture } from './capture.js'
-import { CaptureFile, CaptureFileError } from './pcap/capture-file.js'
+import { yieldToEventLoop } from '../../env/time/scheduler.ts'
+import { badRequest, notFound } from '../http/http-error.ts'
+import type { Capture } from './capture.ts'
+import { CaptureFile, CaptureFileError } from './pcap/capture-file.ts'
 
 /** The oldest file is closed when this limit is exceeded. */
 const MAX_FILES = 3

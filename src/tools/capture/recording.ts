@@ -1,7 +1,7 @@
-import { type Clock, pause, preciseNow, type Timer } from '../../env/time/clock.js'
-import { monotonicMs } from '../../env/time/machine-time.js'
-import type { FrameListener } from '../../network/frame-listener.js'
-import { Capture } from './capture.js'
+import { type Clock, pause, preciseNow, type Timer } from '../../env/time/clock.ts'
+import { monotonicMs } from '../../env/time/machine-time.ts'
+import type { FrameListener } from '../../network/frame-listener.ts'
+import { Capture } from './capture.ts'
 
 /**
  * Recording stops after this long without an open console. Browsers run the timers of a hidden tab
@@ -27,12 +27,13 @@ export class Recording {
   #isOn = false
   #isPermanent = false
   #idle: Timer | undefined
+  private readonly brokers: () => readonly CaptureSource[]
+  readonly clock: Clock
 
   /** @param clock the pacing clock */
-  constructor(
-    private readonly brokers: () => readonly CaptureSource[],
-    readonly clock: Clock,
-  ) {
+  constructor(brokers: () => readonly CaptureSource[], clock: Clock) {
+    this.brokers = brokers
+    this.clock = clock
     this.capture = new Capture({ clock, nowMs: preciseNow(), limits: { maxRecent: MAX_RECENT } })
     this.pace = new Pacer(clock)
   }
@@ -86,8 +87,11 @@ const MAX_IDLE_MS = 1000
 /** Limits low-priority work to a small share of the time, regardless of demand. */
 export class Pacer {
   #idleUntilMs = 0
+  private readonly clock: Clock
 
-  constructor(private readonly clock: Clock) {}
+  constructor(clock: Clock) {
+    this.clock = clock
+  }
 
   /** Runs the work after the current idle period, but waits at most `maxWaitMs`. */
   async run<T>(work: () => T, maxWaitMs: number): Promise<T> {

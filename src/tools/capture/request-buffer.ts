@@ -1,4 +1,4 @@
-import { Queue } from '../../util/queue.js'
+import { Queue } from '../../util/queue.ts'
 
 /** The default fraction of a full buffer that holds the latest requests, including routine ones. */
 const RECENT_SHARE = 0.25
@@ -34,8 +34,11 @@ export class RequestBuffer<T extends BufferedRequest> {
   #recent = new RequestQueue<T>()
   #significant = new RequestQueue<T>()
   #failed = new RequestQueue<T>()
+  private readonly options: RequestBufferOptions<T>
 
-  constructor(private readonly options: RequestBufferOptions<T>) {}
+  constructor(options: RequestBufferOptions<T>) {
+    this.options = options
+  }
 
   /** Oldest first. */
   get all(): T[] {

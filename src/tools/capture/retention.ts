@@ -1,14 +1,14 @@
 // Classifies exchanges for the inspector's filter and for eviction.
 
-import { ApiKey } from '../../protocol/api-keys.js'
-import { apis } from '../../protocol/apis.js'
-import { hasVersion } from '../../protocol/codec/message.js'
-import { FetchRequest, FetchResponse } from '../../protocol/schema/fetch.js'
-import { errorCodesIn } from '../cluster-client/response-errors.js'
-import type { Exchange } from './exchange.js'
-import { readExchange } from './explain/story/reading.js'
-import { isToController } from './inter-broker.js'
-import { changesFetchSession, hasFailure, isPollingApi, isRoutine } from './routine.js'
+import { ApiKey } from '../../protocol/api-keys.ts'
+import { apis } from '../../protocol/apis.ts'
+import { hasVersion } from '../../protocol/codec/message.ts'
+import { FetchRequest, FetchResponse } from '../../protocol/schema/fetch.ts'
+import { errorCodesIn } from '../cluster-client/response-errors.ts'
+import type { Exchange } from './exchange.ts'
+import { readExchange } from './explain/story/reading.ts'
+import { isToController } from './inter-broker.ts'
+import { changesFetchSession, hasFailure, isPollingApi, isRoutine } from './routine.ts'
 
 /** A pending fetch or heartbeat is routine until its outcome shows otherwise. */
 export function isRoutineExchange(exchange: Exchange): boolean {

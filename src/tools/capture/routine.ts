@@ -1,7 +1,7 @@
 // Recognizes the requests that idle clients repeat: empty fetches, and heartbeats that change nothing.
 
-import type { FetchRequest, FetchResponse } from '../../protocol/schema/fetch.js'
-import type { ShareFetchRequest, ShareFetchResponse } from '../../protocol/schema/share-fetch.js'
+import type { FetchRequest, FetchResponse } from '../../protocol/schema/fetch.ts'
+import type { ShareFetchRequest, ShareFetchResponse } from '../../protocol/schema/share-fetch.ts'
 
 type Body = Readonly<Record<string, unknown>>
 type Rule = (request: Body, response: Body) => boolean

@@ -1,5 +1,5 @@
-import { monotonicMs } from '../../env/time/machine-time.js'
-import type { Exchange } from './exchange.js'
+import { monotonicMs } from '../../env/time/machine-time.ts'
+import type { Exchange } from './exchange.ts'
 
 /** A search blocks the event loop, so its duration is limited. */
 const MAX_SEARCH_MS = 25

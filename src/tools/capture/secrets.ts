@@ -1,11 +1,11 @@
-import type { Api } from '../../protocol/apis.js'
-import { type AnyMessage, includes } from '../../protocol/codec/index.js'
-import { hasVersion } from '../../protocol/codec/message.js'
-import { METADATA_TOPIC, METADATA_TOPIC_ID } from '../../protocol/metadata-topic.js'
-import { mayHoldCredentials } from '../../protocol/mistakes/credentials.js'
-import type { Annotation, AnnotationType } from './annotate/annotation.js'
-import { annotateRequest, annotateResponse } from './annotate/frame.js'
-import { type IsSecret, secretsOf } from './explain/secrets.js'
+import type { Api } from '../../protocol/apis.ts'
+import { type AnyMessage, includes } from '../../protocol/codec/index.ts'
+import { hasVersion } from '../../protocol/codec/message.ts'
+import { METADATA_TOPIC, METADATA_TOPIC_ID } from '../../protocol/metadata-topic.ts'
+import { mayHoldCredentials } from '../../protocol/mistakes/credentials.ts'
+import type { Annotation, AnnotationType } from './annotate/annotation.ts'
+import { annotateRequest, annotateResponse } from './annotate/frame.ts'
+import { type IsSecret, secretsOf } from './explain/secrets.ts'
 
 const BLANK = '*'.charCodeAt(0)
 /** An array index in a path such as `topics[3].name`. */

@@ -1,8 +1,8 @@
-import type { NodeClient } from '../../client/node-client.js'
-import { preciseNow, systemClock } from '../../env/time/clock.js'
-import type { FrameListener } from '../../network/frame-listener.js'
-import { Capture } from './capture.js'
-import type { Exchange } from './exchange.js'
+import type { NodeClient } from '../../client/node-client.ts'
+import { preciseNow, systemClock } from '../../env/time/clock.ts'
+import type { FrameListener } from '../../network/frame-listener.ts'
+import { Capture } from './capture.ts'
+import type { Exchange } from './exchange.ts'
 
 /** Maximum bytes shown of the request and of the response. */
 const MAX_SHOWN_BYTES = 4 * 1024 * 1024

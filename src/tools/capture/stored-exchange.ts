@@ -1,15 +1,15 @@
-import type { RefusalCode } from '../../network/refusal-code.js'
-import type { ApiName } from '../../protocol/api-keys.js'
-import { type Api, apis } from '../../protocol/apis.js'
-import { decodeRequestHeader, type RequestHeader } from '../../protocol/codec/headers.js'
-import { DecodeError } from '../../protocol/codec/index.js'
-import type { ErrorName } from '../../protocol/errors.js'
-import { credentialsOffset } from '../../protocol/mistakes/credentials.js'
-import { diagnoseFrame } from '../../protocol/mistakes/diagnose.js'
-import type { FrameDiagnosis } from '../../protocol/mistakes/mistake.js'
-import type { CapturedConnection, Exchange, Frame, Malformed, Outcome } from './exchange.js'
-import { type Findings, findingsOf } from './findings.js'
-import { isRedactable, redactRequest, redactResponse } from './secrets.js'
+import type { RefusalCode } from '../../network/refusal-code.ts'
+import type { ApiName } from '../../protocol/api-keys.ts'
+import { type Api, apis } from '../../protocol/apis.ts'
+import { decodeRequestHeader, type RequestHeader } from '../../protocol/codec/headers.ts'
+import { DecodeError } from '../../protocol/codec/index.ts'
+import type { ErrorName } from '../../protocol/errors.ts'
+import { credentialsOffset } from '../../protocol/mistakes/credentials.ts'
+import { diagnoseFrame } from '../../protocol/mistakes/diagnose.ts'
+import type { FrameDiagnosis } from '../../protocol/mistakes/mistake.ts'
+import type { CapturedConnection, Exchange, Frame, Malformed, Outcome } from './exchange.ts'
+import { type Findings, findingsOf } from './findings.ts'
+import { isRedactable, redactRequest, redactResponse } from './secrets.ts'
 
 /** Estimated size of an exchange, excluding its frames. */
 const OWN_BYTES = 512
@@ -34,16 +34,29 @@ export class StoredExchange implements Exchange {
   #header: RequestHeader | null | undefined
   /** Cached findings, recomputed when the response arrives. */
   #findings: { readonly response: Frame | undefined; readonly found: Findings } | undefined
+  readonly number: number
+  readonly connection: CapturedConnection
+  readonly content: Exchange['content']
+  request: Frame
+  readonly atMs: number
+  /** The rate limit of the analysis. */
+  private readonly spend: (steps: number) => boolean
 
   constructor(
-    readonly number: number,
-    readonly connection: CapturedConnection,
-    readonly content: Exchange['content'],
-    public request: Frame,
-    readonly atMs: number,
-    /** The rate limit of the analysis. */
-    private readonly spend: (steps: number) => boolean,
-  ) {}
+    number: number,
+    connection: CapturedConnection,
+    content: Exchange['content'],
+    request: Frame,
+    atMs: number,
+    spend: (steps: number) => boolean,
+  ) {
+    this.number = number
+    this.connection = connection
+    this.content = content
+    this.request = request
+    this.atMs = atMs
+    this.spend = spend
+  }
 
   get protocol(): Api | undefined {
     return this.content === 'request' ? apis.get(this.request.bytes.readInt16BE(0)) : undefined

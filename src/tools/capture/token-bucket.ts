@@ -5,8 +5,10 @@ const BURST_SECONDS = 4
 export class TokenBucket {
   #tokens: number
   #atMs = 0
+  private readonly perSecond: number
 
-  constructor(private readonly perSecond: number) {
+  constructor(perSecond: number) {
+    this.perSecond = perSecond
     this.#tokens = this.capacity
   }
 

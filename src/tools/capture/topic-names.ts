@@ -1,10 +1,10 @@
-import { monotonicMs } from '../../env/time/machine-time.js'
-import { METADATA_TOPIC, METADATA_TOPIC_ID } from '../../protocol/metadata-topic.js'
-import type { Brokers } from '../cluster-client/brokers.js'
-import { fetchMetadata } from '../cluster-client/metadata.js'
-import type { Exchange } from './exchange.js'
-import { FetchSessions, type KnownSession } from './explain/story/fetch-sessions.js'
-import type { Background } from './explain/story/sentence.js'
+import { monotonicMs } from '../../env/time/machine-time.ts'
+import { METADATA_TOPIC, METADATA_TOPIC_ID } from '../../protocol/metadata-topic.ts'
+import type { Brokers } from '../cluster-client/brokers.ts'
+import { fetchMetadata } from '../cluster-client/metadata.ts'
+import type { Exchange } from './exchange.ts'
+import { FetchSessions, type KnownSession } from './explain/story/fetch-sessions.ts'
+import type { Background } from './explain/story/sentence.ts'
 
 /** Minimum interval between Metadata requests. */
 const MIN_REFRESH_MS = 1000
@@ -16,8 +16,11 @@ export class TopicNames {
   #names: ReadonlyMap<string, string> = new Map()
   readonly #sessions = new FetchSessions()
   #refreshedAtMs = Number.NEGATIVE_INFINITY
+  private readonly nowMs
 
-  constructor(private readonly nowMs = monotonicMs) {}
+  constructor(nowMs = monotonicMs) {
+    this.nowMs = nowMs
+  }
 
   /** Returns the input unchanged unless it is the id of a known topic. */
   readonly nameOf = (topic: string): string =>

@@ -1,16 +1,16 @@
-import type { CompiledScript } from '../../env/process/compiled-script.js'
+import type { CompiledScript } from '../../env/process/compiled-script.ts'
 import {
   type ExitStatus,
   exitAfterPendingSignals,
   exitProcess,
   installSignalPolicy,
-} from '../../env/process/signals.js'
-import { type Invocation, isJsonStart, parseCommandLine } from './program.js'
-import { FAILED, reportError, USAGE_ERROR } from './report-error.js'
-import { errorLine, readyLine } from './start/json-result.js'
-import type { StartArguments } from './start/options/arguments.js'
-import { welcome } from './start/welcome.js'
-import { isClosedPipe } from './terminal/output-error.js'
+} from '../../env/process/signals.ts'
+import { type Invocation, isJsonStart, parseCommandLine } from './program.ts'
+import { FAILED, reportError, USAGE_ERROR } from './report-error.ts'
+import { errorLine, readyLine } from './start/json-result.ts'
+import type { StartArguments } from './start/options/arguments.ts'
+import { welcome } from './start/welcome.ts'
+import { isClosedPipe } from './terminal/output-error.ts'
 import {
   flushStdout,
   ignoreClosedOutput,
@@ -20,7 +20,7 @@ import {
   printError,
   printStderr,
   printWarning,
-} from './terminal/terminal.js'
+} from './terminal/terminal.ts'
 
 /** Defined by the build. */
 declare const SAMSA_VERSION: string
@@ -37,11 +37,11 @@ async function run(
   onReady: () => void,
   bundle?: CompiledScript,
 ): Promise<ExitStatus> {
-  const script = given[0] === 'tool' ? await import('./kafka-tools/server-start.js') : undefined
+  const script = given[0] === 'tool' ? await import('./kafka-tools/server-start.ts') : undefined
   const args = script?.serverStartArguments(given) ?? given
   const invocation = await parseCommandLine(args)
   if (invocation.kind === 'start' && !invocation.args.background) {
-    const { start } = await import('./start/start.js')
+    const { start } = await import('./start/start.ts')
     const readyLines = (await script?.kafkaReadyLines(invocation.args)) ?? []
     return start(invocation.args, () => {
       onReady()
@@ -50,7 +50,7 @@ async function run(
     })
   }
   if (invocation.kind === 'exec') {
-    const { exec } = await import('./exec/exec.js')
+    const { exec } = await import('./exec/exec.ts')
     return exec(invocation.parsed, () => bundle?.saveOnExit('exec', () => true))
   }
   bundle?.saveOnExit(useOf(invocation), (code) => code !== FAILED && code !== USAGE_ERROR)
@@ -58,7 +58,7 @@ async function run(
   if (invocation.kind === 'tool') ignoreClosedOutput()
   else onPrintError((error) => exitProcess(reportError(error, printStderr)))
   if (invocation.kind === 'client') {
-    const { processHost, runToExit } = await import('./run.js')
+    const { processHost, runToExit } = await import('./run.ts')
     return runToExit(invocation, processHost())
   }
   let lines: readonly string[] = []
@@ -67,10 +67,10 @@ async function run(
   else if (invocation.kind === 'version') lines = [SAMSA_VERSION]
   else if (invocation.kind === 'start') lines = await startInBackground(args, invocation.args)
   else if (invocation.kind === 'completion') {
-    const { completion } = await import('./completion.js')
+    const { completion } = await import('./completion.ts')
     lines = await completion(invocation.args, process.env)
   } else {
-    const { runTool } = await import('./kafka-tools/run.js')
+    const { runTool } = await import('./kafka-tools/run.ts')
     const [tool = '', ...rest] = invocation.args
     exitCode = await runTool(tool, rest, { print, printStderr })
   }
@@ -101,8 +101,8 @@ async function startInBackground(
   args: readonly string[],
   { projectNote, json }: StartArguments,
 ): Promise<readonly string[]> {
-  const { launch, startedOf } = await import('./start/launch.js')
-  const { describeDifferences } = await import('./discovery/seed-differences.js')
+  const { launch, startedOf } = await import('./start/launch.ts')
+  const { describeDifferences } = await import('./discovery/seed-differences.ts')
   const foreground = args.filter((each) => each !== BACKGROUND)
   const state = await launch(foreground, process.env)
   const differences = describeDifferences(state, state.differences)
@@ -129,7 +129,7 @@ export function runCommand(args: readonly string[], bundle?: CompiledScript): vo
     .catch(async (error) => {
       const exitCode = reportError(error, printStderr)
       if (!isReady)
-        (await import('./discovery/start-failure.js')).writeStartFailure(error, process.env)
+        (await import('./discovery/start-failure.ts')).writeStartFailure(error, process.env)
       // This comes last, because a kit stops the process when it has read the line.
       if (!isReady && isJsonStart(args)) print(errorLine(error))
       return exitCode

@@ -1,11 +1,11 @@
-import { isPrintable, shellQuote } from '../../util/shell-quote.js'
-import { shellWords } from '../../util/shell-words.js'
-import { CONFIG_KINDS } from './commands/cluster/configs.js'
-import type { Environment } from './parsing/environment.js'
-import { operandsOf, placeholderName, selectForm, subcommandNames } from './parsing/parser.js'
-import { UsageError } from './parsing/usage.js'
-import { COMMAND_NAMES, loadDefinition, resolveCommand } from './program.js'
-import { runCommand } from './run.js'
+import { isPrintable, shellQuote } from '../../util/shell-quote.ts'
+import { shellWords } from '../../util/shell-words.ts'
+import { CONFIG_KINDS } from './commands/cluster/configs.ts'
+import type { Environment } from './parsing/environment.ts'
+import { operandsOf, placeholderName, selectForm, subcommandNames } from './parsing/parser.ts'
+import { UsageError } from './parsing/usage.ts'
+import { COMMAND_NAMES, loadDefinition, resolveCommand } from './program.ts'
+import { runCommand } from './run.ts'
 
 /** Each script calls `samsa completion line` whenever Tab is pressed. */
 const SCRIPTS: Readonly<Record<string, string>> = {
@@ -150,7 +150,7 @@ async function placeholderValues(
 ): Promise<readonly string[]> {
   if (placeholder === 'KIND') return CONFIG_KINDS
   if (placeholder === 'SHELL') return Object.keys(SCRIPTS)
-  if (placeholder === 'TOOL') return (await import('./kafka-tools/run.js')).TOOL_NAMES
+  if (placeholder === 'TOOL') return (await import('./kafka-tools/run.ts')).TOOL_NAMES
   const source = VALUE_SOURCES[placeholder]
   if (source === undefined) return []
   const [command, list, name] = source

@@ -1,11 +1,11 @@
 // The package's `samsa` executable. It runs a bundle that `scripts/build/command.mjs` builds, with a compile cache.
 import { createRequire } from 'node:module'
 import { join } from 'node:path'
-import { readNamedFile } from '../../env/disk/host-files.js'
-import { CompiledScript, compileCacheDirectory } from '../../env/process/compiled-script.js'
-import { mapStackTraces } from '../../env/process/stack-traces.js'
-import { fitsClientBundle } from './client-bundle.js'
-import type * as command from './command.js'
+import { readNamedFile } from '../../env/disk/host-files.ts'
+import { CompiledScript, compileCacheDirectory } from '../../env/process/compiled-script.ts'
+import { mapStackTraces } from '../../env/process/stack-traces.ts'
+import { fitsClientBundle } from './client-bundle.ts'
+import type * as command from './command.ts'
 
 /** The bundles' file names without their extension, which differ between builds. Defined by the build. */
 declare const SAMSA_FULL_BUNDLE: string

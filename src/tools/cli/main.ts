@@ -1,8 +1,8 @@
 // The entry point of the single executable. The npm package starts at `launcher.ts` instead.
 import { createRequire } from 'node:module'
 import { brotliDecompressSync } from 'node:zlib'
-import { mapStackTraces } from '../../env/process/stack-traces.js'
-import { runCommand } from './command.js'
+import { mapStackTraces } from '../../env/process/stack-traces.ts'
+import { runCommand } from './command.ts'
 
 // `scripts/release/launcher.cjs` names the script, and `executable.mjs` embeds its source map.
 mapStackTraces('samsa.js', () => {

@@ -1,8 +1,8 @@
 // The command tree. Only the definition of the invoked command is loaded.
 
-import type { CommandForm } from './context/command.js'
-import { EXEC, parseExec } from './exec/exec-command.js'
-import { nounAdvice, resolveAliases } from './parsing/command-aliases.js'
+import type { CommandForm } from './context/command.ts'
+import { EXEC, parseExec } from './exec/exec-command.ts'
+import { nounAdvice, resolveAliases } from './parsing/command-aliases.ts'
 import {
   type CommandDefinition,
   createRootCommand,
@@ -11,11 +11,11 @@ import {
   parseCommand,
   selectForm,
   type UncheckedArguments,
-} from './parsing/parser.js'
-import { suggestion, UsageError } from './parsing/usage.js'
-import type { StartArguments } from './start/options/arguments.js'
-import { resolveStartCommand } from './start/options/resolve-arguments.js'
-import { START } from './start/options/start-command.js'
+} from './parsing/parser.ts'
+import { suggestion, UsageError } from './parsing/usage.ts'
+import type { StartArguments } from './start/options/arguments.ts'
+import { resolveStartCommand } from './start/options/resolve-arguments.ts'
+import { START } from './start/options/start-command.ts'
 
 /** Summaries for the top-level help, by heading. */
 const SUMMARIES: Readonly<Record<string, Readonly<Record<string, string>>>> = {
@@ -100,7 +100,7 @@ export async function loadDefinition(name: string): Promise<CommandDefinition> {
 }
 
 async function loadClientCommand(name: string): Promise<CommandDefinition<CommandForm>> {
-  const { clientCommand } = await import('./commands/registry.js')
+  const { clientCommand } = await import('./commands/registry.ts')
   return clientCommand(name)
 }
 

@@ -1,7 +1,7 @@
-import { adviceOf, problemOf } from '../../util/error-message.js'
-import { UsageError } from './parsing/usage.js'
-import { isClosedPipe } from './terminal/output-error.js'
-import { errorLine, escapeControls } from './terminal/terminal.js'
+import { adviceOf, problemOf } from '../../util/error-message.ts'
+import { UsageError } from './parsing/usage.ts'
+import { isClosedPipe } from './terminal/output-error.ts'
+import { errorLine, escapeControls } from './terminal/terminal.ts'
 
 export const FAILED = 1
 export const USAGE_ERROR = 2

@@ -1,20 +1,20 @@
-import { systemNetwork } from '../../env/net/node-network.js'
-import { onStopSignal } from '../../env/process/signals.js'
-import { systemRandom } from '../../env/random.js'
-import { systemClock } from '../../env/time/clock.js'
-import { KafkaError } from '../../protocol/errors.js'
-import { parseInteger } from '../../util/input-values.js'
-import { localControlOptions, projectControlOptions } from './commands/local/console.js'
-import type { CommandHost, Reports } from './context/command.js'
-import { type ClientProperties, isolationWarning } from './context/command-config.js'
-import { LazyConnections } from './context/connections.js'
-import { TargetGuard } from './context/target-guard.js'
-import { writeLines } from './context/write-lines.js'
-import type { Environment } from './parsing/environment.js'
-import { parseUsage, UsageError } from './parsing/usage.js'
-import { type ClientInvocation, parseCommandLine } from './program.js'
-import { reportError } from './report-error.js'
-import { isClosedPipe } from './terminal/output-error.js'
+import { systemNetwork } from '../../env/net/node-network.ts'
+import { onStopSignal } from '../../env/process/signals.ts'
+import { systemRandom } from '../../env/random.ts'
+import { systemClock } from '../../env/time/clock.ts'
+import { KafkaError } from '../../protocol/errors.ts'
+import { parseInteger } from '../../util/input-values.ts'
+import { localControlOptions, projectControlOptions } from './commands/local/console.ts'
+import type { CommandHost, Reports } from './context/command.ts'
+import { type ClientProperties, isolationWarning } from './context/command-config.ts'
+import { LazyConnections } from './context/connections.ts'
+import { TargetGuard } from './context/target-guard.ts'
+import { writeLines } from './context/write-lines.ts'
+import type { Environment } from './parsing/environment.ts'
+import { parseUsage, UsageError } from './parsing/usage.ts'
+import { type ClientInvocation, parseCommandLine } from './program.ts'
+import { reportError } from './report-error.ts'
+import { isClosedPipe } from './terminal/output-error.ts'
 import {
   errorLine,
   escapeJson,
@@ -23,7 +23,7 @@ import {
   print,
   printStderr,
   writeStdout,
-} from './terminal/terminal.js'
+} from './terminal/terminal.ts'
 
 export const processHost = (): CommandHost => ({
   environment: process.env,
@@ -66,7 +66,7 @@ export async function runToExit(invocation: ClientInvocation, host: CommandHost)
 /** Explains a bare Kafka error as the console does. */
 async function withRemedy(error: unknown): Promise<unknown> {
   if (!(error instanceof KafkaError)) return error
-  const { explainError } = await import('../protocol-reference/explain-error.js')
+  const { explainError } = await import('../protocol-reference/explain-error.ts')
   error.message = explainError(error)
   return error
 }

@@ -1,18 +1,22 @@
-import type { RequestClient } from '../../client/node-client.js'
-import { SocketTransport } from '../../client/socket-transport.js'
-import { type NetworkAddress, NetworkError } from '../../env/net/network.js'
-import { ErrorCode, KafkaError, requireNone } from '../../protocol/errors.js'
+import type { RequestClient } from '../../client/node-client.ts'
+import { SocketTransport } from '../../client/socket-transport.ts'
+import { type NetworkAddress, NetworkError } from '../../env/net/network.ts'
+import { ErrorCode, KafkaError, requireNone } from '../../protocol/errors.ts'
 import {
   type ClusterClientOptions,
   tryBootstrapServers,
   UnreachableError,
   withTimeouts,
-} from './cluster-client.js'
-import { describeCluster } from './describe-cluster.js'
+} from './cluster-client.ts'
+import { describeCluster } from './describe-cluster.ts'
 
 /** Sends requests to the active controller's own listener (`--bootstrap-controller`). */
 export class ActiveController implements RequestClient {
-  private constructor(private readonly node: SocketTransport) {}
+  private readonly node: SocketTransport
+
+  private constructor(node: SocketTransport) {
+    this.node = node
+  }
 
   /**
    * @param bootstrap controller addresses; the first reachable one reports the active controller

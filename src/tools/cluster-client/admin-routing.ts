@@ -1,8 +1,8 @@
 // The admin requests that only one node can serve.
 
-import { ApiKey } from '../../protocol/api-keys.js'
-import { ErrorCode } from '../../protocol/errors.js'
-import { errorCodesIn } from './response-errors.js'
+import { ApiKey } from '../../protocol/api-keys.ts'
+import { ErrorCode } from '../../protocol/errors.ts'
+import { errorCodesIn } from './response-errors.ts'
 
 const CONFIG_APIS: ReadonlySet<number> = new Set([
   ApiKey.DescribeConfigs,

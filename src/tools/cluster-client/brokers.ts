@@ -1,7 +1,7 @@
-import type { RequestClient } from '../../client/node-client.js'
-import type { ErrorTest } from '../../client/retry.js'
-import type { Clock } from '../../env/time/clock.js'
-import type { TopicPartition } from '../../protocol/topic-partition.js'
+import type { RequestClient } from '../../client/node-client.ts'
+import type { ErrorTest } from '../../client/retry.ts'
+import type { Clock } from '../../env/time/clock.ts'
+import type { TopicPartition } from '../../protocol/topic-partition.ts'
 
 export type CoordinatorKind = 'group' | 'transaction'
 

@@ -1,10 +1,10 @@
-import { ErrorCode, errorText, KafkaError } from '../../protocol/errors.js'
-import { HeartbeatRequest, HeartbeatResponse } from '../../protocol/schema/heartbeat.js'
-import { JoinGroupRequest, JoinGroupResponse } from '../../protocol/schema/join-group.js'
-import { LeaveGroupRequest, LeaveGroupResponse } from '../../protocol/schema/leave-group.js'
-import { SyncGroupRequest, SyncGroupResponse } from '../../protocol/schema/sync-group.js'
-import type { Coordinators } from './brokers.js'
-import { commitOffsets, type OffsetCommit } from './group-offsets.js'
+import { ErrorCode, errorText, KafkaError } from '../../protocol/errors.ts'
+import { HeartbeatRequest, HeartbeatResponse } from '../../protocol/schema/heartbeat.ts'
+import { JoinGroupRequest, JoinGroupResponse } from '../../protocol/schema/join-group.ts'
+import { LeaveGroupRequest, LeaveGroupResponse } from '../../protocol/schema/leave-group.ts'
+import { SyncGroupRequest, SyncGroupResponse } from '../../protocol/schema/sync-group.ts'
+import type { Coordinators } from './brokers.ts'
+import { commitOffsets, type OffsetCommit } from './group-offsets.ts'
 
 const JOIN_VERSION = 9
 const SYNC_VERSION = 5
@@ -29,13 +29,20 @@ type Assign = (members: JoinGroupResponse['members']) => Promise<SyncGroupReques
 export class ClassicMembership {
   #memberId = ''
   #generationId = -1
+  private readonly settings: MembershipSettings
+  private readonly brokers: Coordinators
+  private readonly blocking: Coordinators
 
   /** @param blocking connections for JoinGroup and SyncGroup, which would delay other requests */
   constructor(
-    private readonly settings: MembershipSettings,
-    private readonly brokers: Coordinators,
-    private readonly blocking: Coordinators = brokers,
-  ) {}
+    settings: MembershipSettings,
+    brokers: Coordinators,
+    blocking: Coordinators = brokers,
+  ) {
+    this.settings = settings
+    this.brokers = brokers
+    this.blocking = blocking
+  }
 
   get isMember(): boolean {
     return this.#memberId !== ''

@@ -1,27 +1,27 @@
-import type { ClientSecurity } from '../../client/authentication.js'
-import { describeConnectionError } from '../../client/connection-errors.js'
-import type { NodeClient, RequestClient } from '../../client/node-client.js'
-import { NodeClients } from '../../client/node-clients.js'
-import { type ErrorTest, isRetriable, RETRY_TIMEOUT_MS, retry } from '../../client/retry.js'
-import { SocketTransport, type SocketTransportOptions } from '../../client/socket-transport.js'
-import { addressText } from '../../env/net/address-text.js'
-import { type Network, type NetworkAddress, NetworkError } from '../../env/net/network.js'
-import type { Random } from '../../env/random.js'
-import type { Clock } from '../../env/time/clock.js'
-import { pause } from '../../env/time/clock.js'
-import { ZERO_UUID } from '../../protocol/codec/field.js'
-import { ErrorCode, KafkaError, requireNone } from '../../protocol/errors.js'
+import type { ClientSecurity } from '../../client/authentication.ts'
+import { describeConnectionError } from '../../client/connection-errors.ts'
+import type { NodeClient, RequestClient } from '../../client/node-client.ts'
+import { NodeClients } from '../../client/node-clients.ts'
+import { type ErrorTest, isRetriable, RETRY_TIMEOUT_MS, retry } from '../../client/retry.ts'
+import { SocketTransport, type SocketTransportOptions } from '../../client/socket-transport.ts'
+import { addressText } from '../../env/net/address-text.ts'
+import { type Network, type NetworkAddress, NetworkError } from '../../env/net/network.ts'
+import type { Random } from '../../env/random.ts'
+import type { Clock } from '../../env/time/clock.ts'
+import { pause } from '../../env/time/clock.ts'
+import { ZERO_UUID } from '../../protocol/codec/field.ts'
+import { ErrorCode, KafkaError, requireNone } from '../../protocol/errors.ts'
 import {
   FindCoordinatorRequest,
   FindCoordinatorResponse,
-} from '../../protocol/schema/find-coordinator.js'
-import { MetadataRequest, MetadataResponse } from '../../protocol/schema/metadata.js'
-import type { TopicPartition } from '../../protocol/topic-partition.js'
-import { configuredBroker, isControllerApi, isMisdirected } from './admin-routing.js'
-import type { Brokers, CoordinatorKind, PartitionQuery, RouteOptions } from './brokers.js'
-import { noLeaderError, requireKnown, requireTopicId, type TopicMetadata } from './metadata.js'
-import { RequestCombiner } from './request-combiner.js'
-import { errorCodesIn, namedError } from './response-errors.js'
+} from '../../protocol/schema/find-coordinator.ts'
+import { MetadataRequest, MetadataResponse } from '../../protocol/schema/metadata.ts'
+import type { TopicPartition } from '../../protocol/topic-partition.ts'
+import { configuredBroker, isControllerApi, isMisdirected } from './admin-routing.ts'
+import type { Brokers, CoordinatorKind, PartitionQuery, RouteOptions } from './brokers.ts'
+import { noLeaderError, requireKnown, requireTopicId, type TopicMetadata } from './metadata.ts'
+import { RequestCombiner } from './request-combiner.ts'
+import { errorCodesIn, namedError } from './response-errors.ts'
 
 const METADATA_VERSION = 12
 /** The first version that accepts several keys. */
@@ -130,11 +130,10 @@ export class ClusterClient implements Brokers {
   /** The bootstrap address that has responded. */
   #firstAddress: string | undefined
   #otherBootstrap: readonly NetworkAddress[] = []
+  private readonly first: SocketTransport
 
-  private constructor(
-    private readonly first: SocketTransport,
-    options: SocketTransportOptions,
-  ) {
+  private constructor(first: SocketTransport, options: SocketTransportOptions) {
+    this.first = first
     this.#clients = new NodeClients(options)
     this.clock = options.clock
   }

@@ -1,12 +1,12 @@
-import type { RequestClient } from '../../client/node-client.js'
-import { hasCode } from '../../client/retry.js'
-import { EncodeError } from '../../protocol/codec/index.js'
-import { ErrorCode } from '../../protocol/errors.js'
+import type { RequestClient } from '../../client/node-client.ts'
+import { hasCode } from '../../client/retry.ts'
+import { EncodeError } from '../../protocol/codec/index.ts'
+import { ErrorCode } from '../../protocol/errors.ts'
 import {
   DescribeClusterRequest,
   DescribeClusterResponse,
-} from '../../protocol/schema/describe-cluster.js'
-import { fetchMetadata } from './metadata.js'
+} from '../../protocol/schema/describe-cluster.ts'
+import { fetchMetadata } from './metadata.ts'
 
 /** The first version that can include fenced brokers (KIP-1073). */
 const VERSION = 2

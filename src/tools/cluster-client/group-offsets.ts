@@ -1,9 +1,9 @@
-import { ZERO_UUID } from '../../protocol/codec/field.js'
-import { requireNone } from '../../protocol/errors.js'
-import { OffsetCommitRequest, OffsetCommitResponse } from '../../protocol/schema/offset-commit.js'
-import { OffsetFetchRequest, OffsetFetchResponse } from '../../protocol/schema/offset-fetch.js'
-import { groupByTopic, type TopicPartition } from '../../protocol/topic-partition.js'
-import type { Coordinators } from './brokers.js'
+import { ZERO_UUID } from '../../protocol/codec/field.ts'
+import { requireNone } from '../../protocol/errors.ts'
+import { OffsetCommitRequest, OffsetCommitResponse } from '../../protocol/schema/offset-commit.ts'
+import { OffsetFetchRequest, OffsetFetchResponse } from '../../protocol/schema/offset-fetch.ts'
+import { groupByTopic, type TopicPartition } from '../../protocol/topic-partition.ts'
+import type { Coordinators } from './brokers.ts'
 
 /** The last version of both requests that identifies topics by name. */
 const VERSION = 9

@@ -1,6 +1,6 @@
-import type { NodeClient, RequestClient } from '../../client/node-client.js'
-import type { RequestDispatcher } from '../../network/dispatcher.js'
-import type { FrameListener } from '../../network/frame-listener.js'
+import type { NodeClient, RequestClient } from '../../client/node-client.ts'
+import type { RequestDispatcher } from '../../network/dispatcher.ts'
+import type { FrameListener } from '../../network/frame-listener.ts'
 import {
   CLOSE_CONNECTION,
   type Handler,
@@ -8,13 +8,13 @@ import {
   type Peer,
   PooledResponse,
   type RequestContext,
-} from '../../network/handler.js'
-import { endPeer, newPeer } from '../../network/peer.js'
-import { servedVersions } from '../../network/versions.js'
-import { apiName } from '../../protocol/api-keys.js'
-import { decode, EncodeError, encodeToBuffer, type Message } from '../../protocol/codec/index.js'
-import { ErrorCode, KafkaError } from '../../protocol/errors.js'
-import { isPromise } from '../../util/is-promise.js'
+} from '../../network/handler.ts'
+import { endPeer, newPeer } from '../../network/peer.ts'
+import { servedVersions } from '../../network/versions.ts'
+import { apiName } from '../../protocol/api-keys.ts'
+import { decode, EncodeError, encodeToBuffer, type Message } from '../../protocol/codec/index.ts'
+import { ErrorCode, KafkaError } from '../../protocol/errors.ts'
+import { isPromise } from '../../util/is-promise.ts'
 
 const CLIENT_ID = 'samsa'
 const LOOPBACK = { host: '127.0.0.1', port: 0 }

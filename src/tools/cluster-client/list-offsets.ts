@@ -1,13 +1,13 @@
-import type { RequestClient } from '../../client/node-client.js'
-import { ErrorCode } from '../../protocol/errors.js'
-import { ListOffsetsRequest, ListOffsetsResponse } from '../../protocol/schema/list-offsets.js'
-import { groupByTopic, partitionName, type TopicPartition } from '../../protocol/topic-partition.js'
-import { groupBy } from '../../util/group-by.js'
-import type { Brokers, PartitionQuery, RouteOptions } from './brokers.js'
-import type { ClusterClient } from './cluster-client.js'
-import { type LedPartition, noLeaderError, partitionsIn } from './metadata.js'
-import { inOrderOf, queryPartition } from './partition-query.js'
-import { namedError } from './response-errors.js'
+import type { RequestClient } from '../../client/node-client.ts'
+import { ErrorCode } from '../../protocol/errors.ts'
+import { ListOffsetsRequest, ListOffsetsResponse } from '../../protocol/schema/list-offsets.ts'
+import { groupByTopic, partitionName, type TopicPartition } from '../../protocol/topic-partition.ts'
+import { groupBy } from '../../util/group-by.ts'
+import type { Brokers, PartitionQuery, RouteOptions } from './brokers.ts'
+import type { ClusterClient } from './cluster-client.ts'
+import { type LedPartition, noLeaderError, partitionsIn } from './metadata.ts'
+import { inOrderOf, queryPartition } from './partition-query.ts'
+import { namedError } from './response-errors.ts'
 
 const LIST_OFFSETS_VERSION = 11
 const CONSUMER = -1

@@ -1,8 +1,8 @@
-import { ZERO_UUID } from '../../protocol/codec/field.js'
-import { ErrorCode, errorName, KafkaError } from '../../protocol/errors.js'
-import { MetadataRequest, MetadataResponse } from '../../protocol/schema/metadata.js'
-import type { TopicPartition } from '../../protocol/topic-partition.js'
-import type { Brokers } from './brokers.js'
+import { ZERO_UUID } from '../../protocol/codec/field.ts'
+import { ErrorCode, errorName, KafkaError } from '../../protocol/errors.ts'
+import { MetadataRequest, MetadataResponse } from '../../protocol/schema/metadata.ts'
+import type { TopicPartition } from '../../protocol/topic-partition.ts'
+import type { Brokers } from './brokers.ts'
 
 /** Version 12 returns topic ids. */
 const METADATA_VERSION = 12

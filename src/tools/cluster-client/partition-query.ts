@@ -1,9 +1,9 @@
 // Lets code that handles one partition run for many at once, with one request per leader. Concurrent requests alone
 // would not help, because a broker processes the requests of a connection one at a time.
 
-import { ErrorCode, KafkaError } from '../../protocol/errors.js'
-import { partitionName, type TopicPartition } from '../../protocol/topic-partition.js'
-import type { Brokers, PartitionQuery, RouteOptions } from './brokers.js'
+import { ErrorCode, KafkaError } from '../../protocol/errors.ts'
+import { partitionName, type TopicPartition } from '../../protocol/topic-partition.ts'
+import type { Brokers, PartitionQuery, RouteOptions } from './brokers.ts'
 
 /**
  * Runs a query for one partition. Over sockets, the concurrent calls for one leader share their requests.

@@ -1,8 +1,8 @@
-import type { RequestClient } from '../../client/node-client.js'
-import { hasCode, isRetriable, isRetriablePartitionError } from '../../client/retry.js'
-import { ErrorCode } from '../../protocol/errors.js'
-import { ProduceRequest, ProduceResponse } from '../../protocol/schema/produce.js'
-import type { RouteOptions } from './brokers.js'
+import type { RequestClient } from '../../client/node-client.ts'
+import { hasCode, isRetriable, isRetriablePartitionError } from '../../client/retry.ts'
+import { ErrorCode } from '../../protocol/errors.ts'
+import { ProduceRequest, ProduceResponse } from '../../protocol/schema/produce.ts'
+import type { RouteOptions } from './brokers.ts'
 
 /** `acks=all` on the wire. */
 export const ALL = -1

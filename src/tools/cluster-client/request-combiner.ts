@@ -1,5 +1,5 @@
-import { nextTick } from '../../env/time/machine-time.js'
-import { partitionName, type TopicPartition } from '../../protocol/topic-partition.js'
+import { nextTick } from '../../env/time/machine-time.ts'
+import { partitionName, type TopicPartition } from '../../protocol/topic-partition.ts'
 
 interface Waiting<Item, Result> {
   readonly item: Item
@@ -11,12 +11,14 @@ interface Waiting<Item, Result> {
 export class RequestCombiner<Item extends TopicPartition, Result> {
   #waiting: Waiting<Item, Result>[] = []
   #isSending = false
+  private readonly send: (items: readonly Item[]) => Promise<readonly Result[]>
+  private readonly onIdle: (() => void) | undefined
 
   /** @param send returns a result for each item, in the same order */
-  constructor(
-    private readonly send: (items: readonly Item[]) => Promise<readonly Result[]>,
-    private readonly onIdle?: () => void,
-  ) {}
+  constructor(send: (items: readonly Item[]) => Promise<readonly Result[]>, onIdle?: () => void) {
+    this.send = send
+    this.onIdle = onIdle
+  }
 
   /** @throws the error of the whole request */
   add(item: Item): Promise<Result> {

@@ -1,4 +1,4 @@
-import { ErrorCode, type ErrorName, errorName, KafkaError } from '../../protocol/errors.js'
+import { ErrorCode, type ErrorName, errorName, KafkaError } from '../../protocol/errors.ts'
 
 /** Matches `errorCode`, `partitionErrorCode`, `topicConfigErrorCode` and similar fields. */
 const ERROR_FIELD = /[eE]rrorCode$/

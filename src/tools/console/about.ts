@@ -1,6 +1,6 @@
-import { type Route, route } from '../http/route.js'
-import type { ClusterFault } from './cluster/faults.js'
-import type { ConsoleContext } from './context.js'
+import { type Route, route } from '../http/route.ts'
+import type { ClusterFault } from './cluster/faults.ts'
+import type { ConsoleContext } from './context.ts'
 
 /** Injected by the build. */
 declare const SAMSA_VERSION: string | undefined

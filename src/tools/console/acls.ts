@@ -1,11 +1,11 @@
-import type { RequestClient } from '../../client/node-client.js'
-import { ErrorCode, KafkaError } from '../../protocol/errors.js'
-import { aclCode, aclName } from '../../security/acl/acl-codes.js'
-import { type AclFilter, findAcls } from '../admin/access.js'
-import { type Route, route } from '../http/route.js'
-import { text } from '../http/schema.js'
-import { type AclRow, searchAcls } from './acl-search.js'
-import type { ConsoleContext } from './context.js'
+import type { RequestClient } from '../../client/node-client.ts'
+import { ErrorCode, KafkaError } from '../../protocol/errors.ts'
+import { aclCode, aclName } from '../../security/acl/acl-codes.ts'
+import { type AclFilter, findAcls } from '../admin/access.ts'
+import { type Route, route } from '../http/route.ts'
+import { text } from '../http/schema.ts'
+import { type AclRow, searchAcls } from './acl-search.ts'
+import type { ConsoleContext } from './context.ts'
 
 export interface AclList {
   /** Whether the broker has an authorizer. */

@@ -1,4 +1,4 @@
-import { yieldToEventLoop } from '../../env/time/scheduler.js'
+import { yieldToEventLoop } from '../../env/time/scheduler.ts'
 
 /** Maximum number of rows in a sorted table, which a page also polls. */
 export const MAX_SORTED_ROWS = 10_000

@@ -1,23 +1,23 @@
-import { ErrorCode, errorName, KafkaError } from '../../protocol/errors.js'
-import { sessionIn } from '../capture/explain/story/session-in.js'
-import type { HasFault } from '../diagnostics/diagnosis/evidence/evidence.js'
-import { entriesOf, isInjected } from '../diagnostics/diagnosis/evidence/injected.js'
-import { localEvidence } from '../diagnostics/diagnosis/evidence/local-group-state.js'
-import type { ConsoleFactory, ControlContext } from '../embedded/control/context.js'
-import type { Fault } from '../embedded/faults/faults.js'
-import type { BrokerNode } from '../embedded/nodes/broker-node.js'
-import { brokerFaults, clusterFaults, injectedFaults, remoteFaults } from './cluster/faults.js'
-import type { ConsoleContext } from './context.js'
-import { LocalCluster } from './diagram/local-cluster.js'
-import type { NodeFiles } from './log-files/log-files.js'
-import { consoleHandler } from './server/console-handler.js'
+import { ErrorCode, errorName, KafkaError } from '../../protocol/errors.ts'
+import { sessionIn } from '../capture/explain/story/session-in.ts'
+import type { HasFault } from '../diagnostics/diagnosis/evidence/evidence.ts'
+import { entriesOf, isInjected } from '../diagnostics/diagnosis/evidence/injected.ts'
+import { localEvidence } from '../diagnostics/diagnosis/evidence/local-group-state.ts'
+import type { ConsoleFactory, ControlContext } from '../embedded/control/context.ts'
+import type { Fault } from '../embedded/faults/faults.ts'
+import type { BrokerNode } from '../embedded/nodes/broker-node.ts'
+import { brokerFaults, clusterFaults, injectedFaults, remoteFaults } from './cluster/faults.ts'
+import type { ConsoleContext } from './context.ts'
+import { LocalCluster } from './diagram/local-cluster.ts'
+import type { NodeFiles } from './log-files/log-files.ts'
+import { consoleHandler } from './server/console-handler.ts'
 
 /** Creates the console for the brokers in this process. */
 export const localConsole: ConsoleFactory = (context, failureOf) =>
   consoleHandler({
     context: consoleContext(context),
     // The page is large, and only browsers need it.
-    files: async () => (await import('./page.js')).pageFiles(),
+    files: async () => (await import('./page.ts')).pageFiles(),
     failureOf,
   })
 

@@ -1,5 +1,5 @@
-import { moduleBase } from '../../env/process/runtime-require.js'
-import { decodeFiles, type PageFile } from './server/page-server.js'
+import { moduleBase } from '../../env/process/runtime-require.ts'
+import { decodeFiles, type PageFile } from './server/page-server.ts'
 
 /** JSON map from file name to gzipped Base64 content. Injected by the build. */
 declare const SAMSA_PAGE: string | undefined

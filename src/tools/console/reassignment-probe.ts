@@ -1,9 +1,9 @@
-import type { Clock } from '../../env/time/clock.js'
-import { partitionName } from '../../protocol/topic-partition.js'
-import { listReassignments, type Reassignment } from '../admin/reassignments.js'
-import type { TopicMetadata } from '../cluster-client/metadata.js'
-import type { ConsoleContext } from './context.js'
-import type { ReplicaChanges } from './replication.js'
+import type { Clock } from '../../env/time/clock.ts'
+import { partitionName } from '../../protocol/topic-partition.ts'
+import { listReassignments, type Reassignment } from '../admin/reassignments.ts'
+import type { TopicMetadata } from '../cluster-client/metadata.ts'
+import type { ConsoleContext } from './context.ts'
+import type { ReplicaChanges } from './replication.ts'
 
 const TIMEOUT_MS = 1000
 
@@ -14,9 +14,12 @@ export type FindReassignments = (
 /** Finds the pending reassignments, which a Metadata response omits. */
 export class ReassignmentProbe {
   #inFlight: Promise<readonly Reassignment[]> | undefined
+  private readonly clock: Clock
 
   /** @param clock the pacing clock */
-  constructor(private readonly clock: Clock) {}
+  constructor(clock: Clock) {
+    this.clock = clock
+  }
 
   finder(context: ConsoleContext): FindReassignments {
     return async (topics) => {

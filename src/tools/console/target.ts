@@ -1,8 +1,8 @@
 // A change names the state that the user has confirmed, because a page can be a poll behind.
 
-import type { Brokers } from '../cluster-client/brokers.js'
-import { fetchMetadata, requireKnown } from '../cluster-client/metadata.js'
-import { HttpError } from '../http/http-error.js'
+import type { Brokers } from '../cluster-client/brokers.ts'
+import { fetchMetadata, requireKnown } from '../cluster-client/metadata.ts'
+import { HttpError } from '../http/http-error.ts'
 
 /** @param change a sentence without its full stop, such as `The transaction has ended` */
 export const targetChanged = (change: string): HttpError =>

@@ -1,6 +1,6 @@
-import type { ApiName } from '../../protocol/api-keys.js'
-import type { ErrorName } from '../../protocol/errors.js'
-import type { HttpSelector } from './http-selector.js'
+import type { ApiName } from '../../protocol/api-keys.ts'
+import type { ErrorName } from '../../protocol/errors.ts'
+import type { HttpSelector } from './http-selector.ts'
 
 /** How a request ended. */
 export type JournalOutcome =

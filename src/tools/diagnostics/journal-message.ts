@@ -1,8 +1,8 @@
-import { isSecretConfig } from '../../broker/config/config-description.js'
-import { HIDDEN } from '../../metadata/config/parse.js'
-import type { WireType } from '../../protocol/codec/field.js'
-import type { AnyMessage, Fields } from '../../protocol/codec/index.js'
-import { isBytes } from '../../util/realms.js'
+import { isSecretConfig } from '../../broker/config/config-description.ts'
+import { HIDDEN } from '../../metadata/config/parse.ts'
+import type { WireType } from '../../protocol/codec/field.ts'
+import type { AnyMessage, Fields } from '../../protocol/codec/index.ts'
+import { isBytes } from '../../util/realms.ts'
 
 /** Longer byte fields are truncated. */
 export const MAX_FIELD_BYTES = 1024

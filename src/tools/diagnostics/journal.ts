@@ -1,6 +1,6 @@
-import type { HttpRequest, HttpResponse } from '../../env/net/http.js'
-import type { Clock } from '../../env/time/clock.js'
-import { HIDDEN } from '../../metadata/config/parse.js'
+import type { HttpRequest, HttpResponse } from '../../env/net/http.ts'
+import type { Clock } from '../../env/time/clock.ts'
+import { HIDDEN } from '../../metadata/config/parse.ts'
 import {
   CLOSE_CONNECTION,
   type HandlerResponse,
@@ -8,33 +8,33 @@ import {
   type Peer,
   PooledResponse,
   type RequestContext,
-} from '../../network/handler.js'
+} from '../../network/handler.ts'
 import type {
   Exchange,
   Proceed,
   RequestInterceptor,
   SentResponse,
-} from '../../network/interceptor.js'
-import { ApiKey, apiName } from '../../protocol/api-keys.js'
-import { SIZE_BYTES } from '../../protocol/big-endian.js'
-import { nameMatcher, type OnPatternTimeout } from '../../protocol/name-matcher.js'
-import { describeReason } from '../../protocol/rejection.js'
-import type { FetchRequest, FetchResponse } from '../../protocol/schema/fetch.js'
-import { isPromise } from '../../util/is-promise.js'
-import { RequestBuffer } from '../capture/request-buffer.js'
-import { changesFetchSession, hasFailure, hasRecords, isRoutine } from '../capture/routine.js'
-import { errorsIn } from '../cluster-client/response-errors.js'
-import type { Senders } from './attribution.js'
-import { type HttpSelector, httpMatcher, isHttpSelector } from './http-selector.js'
+} from '../../network/interceptor.ts'
+import { ApiKey, apiName } from '../../protocol/api-keys.ts'
+import { SIZE_BYTES } from '../../protocol/big-endian.ts'
+import { nameMatcher, type OnPatternTimeout } from '../../protocol/name-matcher.ts'
+import { describeReason } from '../../protocol/rejection.ts'
+import type { FetchRequest, FetchResponse } from '../../protocol/schema/fetch.ts'
+import { isPromise } from '../../util/is-promise.ts'
+import { RequestBuffer } from '../capture/request-buffer.ts'
+import { changesFetchSession, hasFailure, hasRecords, isRoutine } from '../capture/routine.ts'
+import { errorsIn } from '../cluster-client/response-errors.ts'
+import type { Senders } from './attribution.ts'
+import { type HttpSelector, httpMatcher, isHttpSelector } from './http-selector.ts'
 import type {
   Journal,
   JournalEntry,
   JournalError,
   JournalFilter,
   JournalOutcome,
-} from './journal-entry.js'
-import { sanitizeMessage } from './journal-message.js'
-import { SharedFetchTopics } from './shared-fetch-topics.js'
+} from './journal-entry.ts'
+import { sanitizeMessage } from './journal-message.ts'
+import { SharedFetchTopics } from './shared-fetch-topics.ts'
 
 /** The total capacity of a journal that retains older entries, as a multiple of its limits. */
 const CAPACITY_FACTOR = 1.5
@@ -77,14 +77,22 @@ class Entry implements JournalEntry {
   #senders: Senders | undefined
   #applied: Body | undefined
   #transient: TransientCause | undefined
+  readonly number: number
+  readonly atMs: number
+  readonly monotonicMs: number
+  private readonly errorsOf: (response: Body) => readonly JournalError[]
 
   constructor(
-    readonly number: number,
+    number: number,
     head: JournalHead,
-    readonly atMs: number,
-    readonly monotonicMs: number,
-    private readonly errorsOf: (response: Body) => readonly JournalError[],
+    atMs: number,
+    monotonicMs: number,
+    errorsOf: (response: Body) => readonly JournalError[],
   ) {
+    this.number = number
+    this.atMs = atMs
+    this.monotonicMs = monotonicMs
+    this.errorsOf = errorsOf
     this.broker = head.broker
     this.api = head.api
     this.version = head.version
@@ -206,8 +214,10 @@ export class RequestJournal implements Journal, RequestInterceptor {
   readonly #inFlight = new WeakMap<RequestContext | HttpRequest, Entry>()
   readonly #fetchTopics = new WeakMap<Peer, Record<'request' | 'response', SharedFetchTopics>>()
   readonly #listeners = new Set<(entry: JournalEntry) => void>()
+  private readonly options: RequestJournalOptions
 
-  constructor(private readonly options: RequestJournalOptions) {
+  constructor(options: RequestJournalOptions) {
+    this.options = options
     const { clock, maxEntries = DEFAULT_MAX_ENTRIES, maxBytes = DEFAULT_MAX_BYTES } = options
     const hasDefaultLimits = options.maxEntries === undefined && options.maxBytes === undefined
     const retainsOlder = options.retainsOlder ?? hasDefaultLimits

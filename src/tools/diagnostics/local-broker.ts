@@ -1,11 +1,11 @@
-import type { Partition } from '../../broker/partition.js'
-import type { BrokerServices } from '../../broker/services.js'
-import type { RequestClient } from '../../client/node-client.js'
-import type { Clock } from '../../env/time/clock.js'
-import type { BrokerServer } from '../../node/broker-server.js'
-import type { Log } from '../../storage/log/log.js'
-import type { Brokers } from '../cluster-client/brokers.js'
-import type { InProcessTransport } from '../cluster-client/in-process-transport.js'
+import type { Partition } from '../../broker/partition.ts'
+import type { BrokerServices } from '../../broker/services.ts'
+import type { RequestClient } from '../../client/node-client.ts'
+import type { Clock } from '../../env/time/clock.ts'
+import type { BrokerServer } from '../../node/broker-server.ts'
+import type { Log } from '../../storage/log/log.ts'
+import type { Brokers } from '../cluster-client/brokers.ts'
+import type { InProcessTransport } from '../cluster-client/in-process-transport.ts'
 
 /** The broker is stopped or restarting. */
 export class NotRunningError extends Error {
@@ -43,11 +43,13 @@ export interface LocalBrokers extends Brokers {
 /** One run of a broker. A restart creates a new instance. */
 export class LocalBroker implements LocalBrokers {
   readonly isLocalOnly = true
+  readonly server: BrokerServer
+  readonly client: InProcessTransport
 
-  constructor(
-    readonly server: BrokerServer,
-    readonly client: InProcessTransport,
-  ) {}
+  constructor(server: BrokerServer, client: InProcessTransport) {
+    this.server = server
+    this.client = client
+  }
 
   get clients(): readonly InProcessTransport[] {
     return [this.client]

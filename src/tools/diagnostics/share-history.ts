@@ -1,5 +1,5 @@
-import type { OffsetRange, RecordState, Run } from '../../broker/share/run-list.js'
-import type { TopicIdPartition } from '../../broker/share/share-partitions.js'
+import type { OffsetRange, RecordState, Run } from '../../broker/share/run-list.ts'
+import type { TopicIdPartition } from '../../broker/share/share-partitions.ts'
 
 /** Limit across all partitions. */
 const MAX_RUNS = 100_000

@@ -1,4 +1,4 @@
-import { isDeepStrictEqual } from '../../env/values.js'
+import { isDeepStrictEqual } from '../../env/values.ts'
 
 interface Topic {
   readonly topic?: string

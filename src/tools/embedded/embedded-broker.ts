@@ -1,20 +1,20 @@
-import { addressText, parseAddress } from '../../env/net/address-text.js'
-import type { Endpoint } from '../../metadata/cluster.js'
-import { registrySettings } from '../../metadata/config/schema-validation.js'
-import { configTexts } from '../admin/config-texts.js'
-import { IsolatedBrokers, isolatedOptions } from './api/isolated-brokers.js'
-import type { RunningBroker } from './api/running-broker.js'
-import type { ConsoleLoader, ControlContext } from './control/context.js'
-import { EmbeddedKafka, seedsOf } from './embedded-kafka.js'
-import type { BrokerNode } from './nodes/broker-node.js'
-import { BrokerParts, type CliNodeOptions, memoryNodeOptions } from './nodes/broker-parts.js'
-import { BrokerSecurity } from './nodes/security/broker-security.js'
-import { checkOptions } from './options/check-options.js'
-import { scratchOptions } from './options/scratch-options.js'
-import type { BrokerOptions } from './options/start-options.js'
-import { withDefaultLogger } from './options/user-logger.js'
-import { withCloneRegistry } from './seed/loaded-seed.js'
-import { loadSeed } from './seed/seed-file.js'
+import { addressText, parseAddress } from '../../env/net/address-text.ts'
+import type { Endpoint } from '../../metadata/cluster.ts'
+import { registrySettings } from '../../metadata/config/schema-validation.ts'
+import { configTexts } from '../admin/config-texts.ts'
+import { IsolatedBrokers, isolatedOptions } from './api/isolated-brokers.ts'
+import type { RunningBroker } from './api/running-broker.ts'
+import type { ConsoleLoader, ControlContext } from './control/context.ts'
+import { EmbeddedKafka, seedsOf } from './embedded-kafka.ts'
+import type { BrokerNode } from './nodes/broker-node.ts'
+import { BrokerParts, type CliNodeOptions, memoryNodeOptions } from './nodes/broker-parts.ts'
+import { BrokerSecurity } from './nodes/security/broker-security.ts'
+import { checkOptions } from './options/check-options.ts'
+import { scratchOptions } from './options/scratch-options.ts'
+import type { BrokerOptions } from './options/start-options.ts'
+import { withDefaultLogger } from './options/user-logger.ts'
+import { withCloneRegistry } from './seed/loaded-seed.ts'
+import { loadSeed } from './seed/seed-file.ts'
 
 const LOCALHOST = 'localhost'
 const LOOPBACK = '127.0.0.1'
@@ -68,15 +68,23 @@ export class EmbeddedBroker extends EmbeddedKafka implements RunningBroker {
       throw error
     }
   }
+  private readonly options: BrokerOptions
+  readonly parts: BrokerParts
+  private readonly loadConsole: ConsoleLoader
+  private readonly setting: CliNodeOptions | undefined
 
   /** @param parts must be running */
   constructor(
-    private readonly options: BrokerOptions,
-    readonly parts: BrokerParts,
-    private readonly loadConsole: ConsoleLoader,
-    private readonly setting?: CliNodeOptions,
+    options: BrokerOptions,
+    parts: BrokerParts,
+    loadConsole: ConsoleLoader,
+    setting?: CliNodeOptions,
   ) {
     super(options, parts)
+    this.options = options
+    this.parts = parts
+    this.loadConsole = loadConsole
+    this.setting = setting
     const { server } = parts.running
     const { host, port } = server.endpoints[0]!
     this.nodeId = server.nodeId

@@ -1,28 +1,28 @@
-import { isDirectoryRemoved } from '../../env/disk/disk.js'
-import { addressText } from '../../env/net/address-text.js'
-import { registrySettings } from '../../metadata/config/schema-validation.js'
-import { ErrorCode, KafkaError } from '../../protocol/errors.js'
-import type { Log } from '../../storage/log/log.js'
-import { configTexts } from '../admin/config-texts.js'
-import type { WaitOptions } from './api/expectations.js'
-import { IsolatedBrokers, isolatedOptions } from './api/isolated-brokers.js'
-import type { ClusterBroker, RunningCluster } from './api/running-cluster.js'
-import { WaitTimeoutError } from './checks/errors.js'
-import { ClusterParts } from './cluster/cluster-parts.js'
-import { type ExtraListener, machineOf } from './cluster/cluster-settings.js'
-import type { ConsoleLoader, ControlContext } from './control/context.js'
-import { EmbeddedKafka, seedsOf } from './embedded-kafka.js'
-import type { FaultSpec } from './faults/fault-spec.js'
-import type { BrokerNode } from './nodes/broker-node.js'
-import { BrokerSecurity } from './nodes/security/broker-security.js'
-import { checkClusterOptions, checkIsolation, checkLink } from './options/check-options.js'
-import type { Isolation, LinkOptions } from './options/link-options.js'
-import { scratchOptions } from './options/scratch-options.js'
-import type { ClusterOptions } from './options/start-options.js'
-import { withDefaultLogger } from './options/user-logger.js'
-import { CleanupHold } from './seed/cleanup-hold.js'
-import { withCloneRegistry } from './seed/loaded-seed.js'
-import { loadSeed } from './seed/seed-file.js'
+import { isDirectoryRemoved } from '../../env/disk/disk.ts'
+import { addressText } from '../../env/net/address-text.ts'
+import { registrySettings } from '../../metadata/config/schema-validation.ts'
+import { ErrorCode, KafkaError } from '../../protocol/errors.ts'
+import type { Log } from '../../storage/log/log.ts'
+import { configTexts } from '../admin/config-texts.ts'
+import type { WaitOptions } from './api/expectations.ts'
+import { IsolatedBrokers, isolatedOptions } from './api/isolated-brokers.ts'
+import type { ClusterBroker, RunningCluster } from './api/running-cluster.ts'
+import { WaitTimeoutError } from './checks/errors.ts'
+import { ClusterParts } from './cluster/cluster-parts.ts'
+import { type ExtraListener, machineOf } from './cluster/cluster-settings.ts'
+import type { ConsoleLoader, ControlContext } from './control/context.ts'
+import { EmbeddedKafka, seedsOf } from './embedded-kafka.ts'
+import type { FaultSpec } from './faults/fault-spec.ts'
+import type { BrokerNode } from './nodes/broker-node.ts'
+import { BrokerSecurity } from './nodes/security/broker-security.ts'
+import { checkClusterOptions, checkIsolation, checkLink } from './options/check-options.ts'
+import type { Isolation, LinkOptions } from './options/link-options.ts'
+import { scratchOptions } from './options/scratch-options.ts'
+import type { ClusterOptions } from './options/start-options.ts'
+import { withDefaultLogger } from './options/user-logger.ts'
+import { CleanupHold } from './seed/cleanup-hold.ts'
+import { withCloneRegistry } from './seed/loaded-seed.ts'
+import { loadSeed } from './seed/seed-file.ts'
 
 /** Settings that only the CLI provides. */
 export interface CliClusterOptions {
@@ -91,14 +91,22 @@ export class EmbeddedCluster extends EmbeddedKafka implements RunningCluster {
       throw error
     }
   }
+  private readonly options: ClusterOptions
+  readonly parts: ClusterParts
+  private readonly loadConsole: ConsoleLoader
+  private readonly setting: CliClusterOptions | undefined
 
   private constructor(
-    private readonly options: ClusterOptions,
-    readonly parts: ClusterParts,
-    private readonly loadConsole: ConsoleLoader,
-    private readonly setting: CliClusterOptions | undefined,
+    options: ClusterOptions,
+    parts: ClusterParts,
+    loadConsole: ConsoleLoader,
+    setting: CliClusterOptions | undefined,
   ) {
     super(options, parts)
+    this.options = options
+    this.parts = parts
+    this.loadConsole = loadConsole
+    this.setting = setting
     this.brokers = parts.nodes.map((node) => new ClusterNode(node, parts))
   }
 
@@ -307,11 +315,12 @@ export class EmbeddedCluster extends EmbeddedKafka implements RunningCluster {
 class ClusterNode implements ClusterBroker {
   readonly nodeId: number
   readonly address: string
+  private readonly node: BrokerNode
+  private readonly parts: ClusterParts
 
-  constructor(
-    private readonly node: BrokerNode,
-    private readonly parts: ClusterParts,
-  ) {
+  constructor(node: BrokerNode, parts: ClusterParts) {
+    this.node = node
+    this.parts = parts
     this.nodeId = node.nodeId
     const { host, port } = node.running.server.endpoints[0]!
     this.address = addressText({ host, port })

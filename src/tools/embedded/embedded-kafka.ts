@@ -1,18 +1,18 @@
-import { OFFSETS_TOPIC } from '../../coordinator/group/offsets-topic.js'
-import { TRANSACTION_STATE_TOPIC } from '../../coordinator/transaction/transaction-config.js'
-import type { HttpHandler } from '../../env/net/http.js'
-import { callWithin } from '../../env/time/call-within.js'
-import { type Clock, withTimeout } from '../../env/time/clock.js'
-import type { StallWatch } from '../../env/time/stall-watch.js'
-import type { MetadataImage } from '../../metadata/image.js'
-import { KafkaError } from '../../protocol/errors.js'
-import type { ProduceRequest } from '../../protocol/schema/produce.js'
-import { Mutex } from '../../util/mutex.js'
-import { Admin } from '../admin/admin.js'
-import { configTexts } from '../admin/config-texts.js'
-import { gapText, incompleteText, type Listing } from '../admin/inspect/coordinators.js'
-import { groupIdListing, groupIds } from '../admin/inspect/groups.js'
-import { transactionListing } from '../admin/inspect/transactions.js'
+import { OFFSETS_TOPIC } from '../../coordinator/group/offsets-topic.ts'
+import { TRANSACTION_STATE_TOPIC } from '../../coordinator/transaction/transaction-config.ts'
+import type { HttpHandler } from '../../env/net/http.ts'
+import { callWithin } from '../../env/time/call-within.ts'
+import { type Clock, withTimeout } from '../../env/time/clock.ts'
+import type { StallWatch } from '../../env/time/stall-watch.ts'
+import type { MetadataImage } from '../../metadata/image.ts'
+import { KafkaError } from '../../protocol/errors.ts'
+import type { ProduceRequest } from '../../protocol/schema/produce.ts'
+import { Mutex } from '../../util/mutex.ts'
+import { Admin } from '../admin/admin.ts'
+import { configTexts } from '../admin/config-texts.ts'
+import { gapText, incompleteText, type Listing } from '../admin/inspect/coordinators.ts'
+import { groupIdListing, groupIds } from '../admin/inspect/groups.ts'
+import { transactionListing } from '../admin/inspect/transactions.ts'
 import type {
   GroupDescription,
   GroupOffsetView,
@@ -21,17 +21,17 @@ import type {
   ShareRecordQuery,
   ShareRecordView,
   TransactionView,
-} from '../admin/views.js'
-import type { Brokers } from '../cluster-client/brokers.js'
-import { waitForNewLeaders } from '../diagnostics/inspect/leader-state.js'
-import type { JournalEntry } from '../diagnostics/journal-entry.js'
-import { NotRunningError } from '../diagnostics/local-broker.js'
-import { objectAt } from '../record-io/values/record-seed.js'
-import type { RegistryReach, RegistryServer } from '../schema-registry/http/registry-server.js'
-import { BrokerContent, type RestoreResult } from './api/broker-content.js'
-import { type ClientOptions, clientOptions } from './api/client-options.js'
-import { CommandRequests } from './api/command-requests.js'
-import { ConditionWaiter } from './api/condition-waiter.js'
+} from '../admin/views.ts'
+import type { Brokers } from '../cluster-client/brokers.ts'
+import { waitForNewLeaders } from '../diagnostics/inspect/leader-state.ts'
+import type { JournalEntry } from '../diagnostics/journal-entry.ts'
+import { NotRunningError } from '../diagnostics/local-broker.ts'
+import { objectAt } from '../record-io/values/record-seed.ts'
+import type { RegistryReach, RegistryServer } from '../schema-registry/http/registry-server.ts'
+import { BrokerContent, type RestoreResult } from './api/broker-content.ts'
+import { type ClientOptions, clientOptions } from './api/client-options.ts'
+import { CommandRequests } from './api/command-requests.ts'
+import { ConditionWaiter } from './api/condition-waiter.ts'
 import type {
   AssignmentExpectation,
   CommitExpectation,
@@ -39,9 +39,9 @@ import type {
   IdleOptions,
   ProcessedOptions,
   WaitOptions,
-} from './api/expectations.js'
-import { openRegistry } from './api/open-registry.js'
-import { ProcessingWaits } from './api/processing-waits.js'
+} from './api/expectations.ts'
+import { openRegistry } from './api/open-registry.ts'
+import { ProcessingWaits } from './api/processing-waits.ts'
 import type {
   ResetOptions,
   RunningBrokers,
@@ -49,32 +49,32 @@ import type {
   TestScope,
   TopicOptions,
   TopicSchemas,
-} from './api/running-broker.js'
-import { describeSkipped, SKIP_KINDS, SkippedRecords } from './api/skipped-records.js'
-import type { TestGroup, TestShareGroup } from './api/test-groups.js'
-import { TestGroups } from './api/test-groups.js'
-import { TestJournal } from './api/test-journal.js'
-import { TestReporter } from './api/test-reporter.js'
-import { RESET_MODES, TestScopes } from './api/test-scopes.js'
-import { TestTopic } from './api/test-topic.js'
-import { TestWarnings, type Warnings } from './api/test-warnings.js'
-import { IncompleteResultError } from './checks/incomplete-result-error.js'
-import type { ConsoleLoader, ControlContext } from './control/context.js'
-import { type ControlServer, openControlServer } from './control/control-server.js'
-import type { FaultSpec } from './faults/fault-spec.js'
-import type { BrokerSnapshot } from './image/snapshot.js'
-import type { BrokerNode } from './nodes/broker-node.js'
-import type { Instruments } from './nodes/instruments.js'
-import { BrokerAcls } from './nodes/security/acls.js'
-import type { BrokerSecurity } from './nodes/security/broker-security.js'
-import type { ClientAccess, ClientIdentity } from './nodes/security/client-access.js'
-import type { Instrumented } from './nodes/server-faults.js'
-import { checkFailOnWarnings } from './options/check-options.js'
-import type { BrokerOptions } from './options/start-options.js'
-import { describeHold } from './seed/held-topics.js'
-import { hasClonedSchemas, type LoadedSeed } from './seed/loaded-seed.js'
-import { checkTopic, type Seed } from './seed/seed.js'
-import { loadSeed } from './seed/seed-file.js'
+} from './api/running-broker.ts'
+import { describeSkipped, SKIP_KINDS, SkippedRecords } from './api/skipped-records.ts'
+import type { TestGroup, TestShareGroup } from './api/test-groups.ts'
+import { TestGroups } from './api/test-groups.ts'
+import { TestJournal } from './api/test-journal.ts'
+import { TestReporter } from './api/test-reporter.ts'
+import { RESET_MODES, TestScopes } from './api/test-scopes.ts'
+import { TestTopic } from './api/test-topic.ts'
+import { TestWarnings, type Warnings } from './api/test-warnings.ts'
+import { IncompleteResultError } from './checks/incomplete-result-error.ts'
+import type { ConsoleLoader, ControlContext } from './control/context.ts'
+import { type ControlServer, openControlServer } from './control/control-server.ts'
+import type { FaultSpec } from './faults/fault-spec.ts'
+import type { BrokerSnapshot } from './image/snapshot.ts'
+import type { BrokerNode } from './nodes/broker-node.ts'
+import type { Instruments } from './nodes/instruments.ts'
+import { BrokerAcls } from './nodes/security/acls.ts'
+import type { BrokerSecurity } from './nodes/security/broker-security.ts'
+import type { ClientAccess, ClientIdentity } from './nodes/security/client-access.ts'
+import type { Instrumented } from './nodes/server-faults.ts'
+import { checkFailOnWarnings } from './options/check-options.ts'
+import type { BrokerOptions } from './options/start-options.ts'
+import { describeHold } from './seed/held-topics.ts'
+import { hasClonedSchemas, type LoadedSeed } from './seed/loaded-seed.ts'
+import { checkTopic, type Seed } from './seed/seed.ts'
+import { loadSeed } from './seed/seed-file.ts'
 
 const INTERNAL_TOPIC = /^__(consumer_offsets|transaction_state|share_group_state)$/
 
@@ -709,7 +709,7 @@ export abstract class EmbeddedKafka implements RunningBrokers {
 
   /** Creates the HTTP handler of the control API and, with `loadConsole`, the console. */
   async controlHandler(loadConsole?: ConsoleLoader): Promise<HttpHandler> {
-    const { controlHandler } = await import('./control/control-handler.js')
+    const { controlHandler } = await import('./control/control-handler.ts')
     const parts = this.#parts
     const { instruments } = parts
     const running = () => parts.usable

@@ -1,9 +1,9 @@
-import { namedPathType } from '../../env/disk/host-files.js'
-import { HAS_SIGNALS } from '../../env/process/processes.js'
-import { durationMs } from '../embedded/nodes/broker-clock.js'
-import { PROFILE_NAMES } from '../embedded/options/profiles.js'
-import type { ExploreOptions } from './exploration.js'
-import { needsSignals, parsePlan, parseSelector, stopsService } from './planning/plan.js'
+import { namedPathType } from '../../env/disk/host-files.ts'
+import { HAS_SIGNALS } from '../../env/process/processes.ts'
+import { durationMs } from '../embedded/nodes/broker-clock.ts'
+import { PROFILE_NAMES } from '../embedded/options/profiles.ts'
+import type { ExploreOptions } from './exploration.ts'
+import { needsSignals, parsePlan, parseSelector, stopsService } from './planning/plan.ts'
 
 const isCommand = (value: unknown): boolean => {
   const words: unknown[] = Array.isArray(value) ? value : [value]

@@ -1,7 +1,7 @@
-import type { ClientWarning } from '../diagnostics/diagnosis/checks/warnings/client-warning.js'
-import type { Duration } from '../embedded/nodes/logical-clock.js'
-import type { ProfileName } from '../embedded/options/profiles.js'
-import type { Seed } from '../embedded/seed/seed.js'
+import type { ClientWarning } from '../diagnostics/diagnosis/checks/warnings/client-warning.ts'
+import type { Duration } from '../embedded/nodes/logical-clock.ts'
+import type { ProfileName } from '../embedded/options/profiles.ts'
+import type { Seed } from '../embedded/seed/seed.ts'
 
 /** Options of {@link explore}. */
 export interface ExploreOptions {

@@ -1,10 +1,10 @@
 // Runs the trials of a search or a replay, and confirms failures. README.md describes the stages.
-import { HAS_SIGNALS } from '../../env/process/processes.js'
-import { systemClock } from '../../env/time/clock.js'
-import type { ConsoleLoader } from '../embedded/control/context.js'
-import { durationMs } from '../embedded/nodes/broker-clock.js'
-import { loadSeed } from '../embedded/seed/seed-file.js'
-import { checkExploreOptions } from './check-options.js'
+import { HAS_SIGNALS } from '../../env/process/processes.ts'
+import { systemClock } from '../../env/time/clock.ts'
+import type { ConsoleLoader } from '../embedded/control/context.ts'
+import { durationMs } from '../embedded/nodes/broker-clock.ts'
+import { loadSeed } from '../embedded/seed/seed-file.ts'
+import { checkExploreOptions } from './check-options.ts'
 import type {
   Exploration,
   ExploreCaveat,
@@ -16,9 +16,9 @@ import type {
   ExploreSuspicion,
   ExploreSymptom,
   ExploreTrial,
-} from './exploration.js'
-import { awaitsHiddenCommit, type Candidate, Candidates } from './planning/candidates.js'
-import { Patience, TEST_SHARE } from './planning/patience.js'
+} from './exploration.ts'
+import { awaitsHiddenCommit, type Candidate, Candidates } from './planning/candidates.ts'
+import { Patience, TEST_SHARE } from './planning/patience.ts'
 import {
   addsInstance,
   describePlan,
@@ -34,16 +34,16 @@ import {
   planId,
   splitsInput,
   stopsService,
-} from './planning/plan.js'
-import { STUCK_MS } from './trial/aftermath.js'
+} from './planning/plan.ts'
+import { STUCK_MS } from './trial/aftermath.ts'
 import {
   delayOf,
   runTrial,
   type TrialOptions,
   type TrialRecord,
   type TrialSetup,
-} from './trial/trial.js'
-import { IDLE_WAIT } from './trial/trial-brokers.js'
+} from './trial/trial.ts'
+import { IDLE_WAIT } from './trial/trial-brokers.ts'
 import {
   type Assessment,
   assess,
@@ -51,7 +51,7 @@ import {
   LATE_MS,
   mayHaveTimedOut,
   symptomsOf,
-} from './verdict/assessment.js'
+} from './verdict/assessment.ts'
 import {
   CLIENT_ADVICE,
   endedAtStop,
@@ -59,8 +59,8 @@ import {
   mayNeedTime,
   timeoutAdvice,
   verdictOf,
-} from './verdict/coverage.js'
-import { evidenceOf, explainBroken, explainFailure } from './verdict/failure.js'
+} from './verdict/coverage.ts'
+import { evidenceOf, explainBroken, explainFailure } from './verdict/failure.ts'
 
 const DEFAULT_BUDGET = '120s'
 /** Minimum timeout of the undisturbed run, in ms. It may also use the whole budget. */
@@ -91,8 +91,11 @@ class Interrupted extends Error {}
 
 /** Ends an exploration that cannot give a result. */
 class Broken extends Error {
-  constructor(readonly failure: ExploreFailure) {
+  readonly failure: ExploreFailure
+
+  constructor(failure: ExploreFailure) {
     super(failure.likelyCause)
+    this.failure = failure
   }
 }
 
@@ -166,8 +169,10 @@ class Explorer {
   readonly #undisturbed: TrialRecord[] = []
   #candidates: Candidates | undefined
   #patience: Patience | undefined
+  private setup: TrialSetup
 
-  constructor(private setup: TrialSetup) {
+  constructor(setup: TrialSetup) {
+    this.setup = setup
     this.#budgetMs = durationMs(setup.budget ?? DEFAULT_BUDGET)
   }
 

@@ -1,5 +1,5 @@
-import type { HttpHead } from '../../env/net/http.js'
-import { badRequest, HttpError } from './http-error.js'
+import type { HttpHead } from '../../env/net/http.ts'
+import { badRequest, HttpError } from './http-error.ts'
 
 const LOCAL_NAMES: ReadonlySet<string> = new Set(['localhost', '127.0.0.1', '[::1]'])
 const HOST = /^(\[[0-9a-f:.]+\]|[^\s:[\]/@]+)(?::(\d{1,5}))?$/

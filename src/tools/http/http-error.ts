@@ -1,17 +1,24 @@
 /** An error that maps to an HTTP error response. */
 export class HttpError extends Error {
+  readonly status: number
+  readonly code: string
+  readonly saw: unknown | undefined
+
   /**
    * @param code machine-readable: a Kafka error name or one of this API's own codes, in upper case
    * @param saw the state observed when a wait timed out
    */
   constructor(
-    readonly status: number,
-    readonly code: string,
+    status: number,
+    code: string,
     message: string,
-    readonly saw?: unknown,
+    saw?: unknown,
     options?: ErrorOptions,
   ) {
     super(message, options)
+    this.status = status
+    this.code = code
+    this.saw = saw
     this.name = 'HttpError'
   }
 }

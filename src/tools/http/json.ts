@@ -1,4 +1,4 @@
-import { isBytes } from '../../util/realms.js'
+import { isBytes } from '../../util/realms.ts'
 
 /** Converts a protocol message to JSON values: bytes become Base64, and integers beyond 2^53 strings. */
 export function toJsonValue(value: unknown): unknown {

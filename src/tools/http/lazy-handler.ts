@@ -1,5 +1,5 @@
-import type { HttpHandler, HttpResponse } from '../../env/net/http.js'
-import type { MountedHandler } from './mounted.js'
+import type { HttpHandler, HttpResponse } from '../../env/net/http.ts'
+import type { MountedHandler } from './mounted.ts'
 
 const LOAD_FAILED: HttpResponse = {
   status: 500,

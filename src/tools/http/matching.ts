@@ -1,5 +1,5 @@
-import { badRequest } from './http-error.js'
-import { isParameter, parameterName, type Route } from './route.js'
+import { badRequest } from './http-error.ts'
+import { isParameter, parameterName, type Route } from './route.ts'
 
 /**
  * Splits a path before decoding it, because a segment may contain an encoded slash.

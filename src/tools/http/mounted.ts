@@ -1,4 +1,4 @@
-import type { HttpHandler, HttpHead } from '../../env/net/http.js'
+import type { HttpHandler, HttpHead } from '../../env/net/http.ts'
 
 export type MountedHandler = Pick<HttpHandler, 'admit' | 'respond'>
 

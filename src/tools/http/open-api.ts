@@ -1,6 +1,6 @@
-import { isParameter, parameterName, type Route } from './route.js'
-import { JSON_TYPE } from './router.js'
-import { anything, list, object, type Schema, text } from './schema.js'
+import { isParameter, parameterName, type Route } from './route.ts'
+import { JSON_TYPE } from './router.ts'
+import { anything, list, object, type Schema, text } from './schema.ts'
 
 const STATUS_TEXTS = {
   400: 'The request is invalid',

@@ -1,4 +1,4 @@
-import type { JsonSchema, Of, Schema } from './schema.js'
+import type { JsonSchema, Of, Schema } from './schema.ts'
 
 export type Method = 'GET' | 'POST' | 'PUT' | 'DELETE'
 

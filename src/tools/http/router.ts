@@ -1,22 +1,22 @@
-import type { Logger } from '../../env/logger.js'
+import type { Logger } from '../../env/logger.ts'
 import type {
   HttpHandler,
   HttpHead,
   HttpRefusal,
   HttpRequest,
   HttpResponse,
-} from '../../env/net/http.js'
-import { yieldToEventLoop } from '../../env/time/scheduler.js'
-import { ErrorCode, errorName, KafkaError } from '../../protocol/errors.js'
-import { adviceOf, optionNamesOf, withOptionNames } from '../../util/error-message.js'
-import { exceedsValues } from '../../util/json-size.js'
-import { isBytes } from '../../util/realms.js'
-import { textOf } from '../../util/text.js'
-import { type Admission, requireLocal } from './admission.js'
-import { badRequest, HttpError, notFound, tooLarge } from './http-error.js'
-import { matches, parametersOf, splitPath } from './matching.js'
-import type { Call, Method, Route } from './route.js'
-import { queryValue, validate, validationError } from './schema.js'
+} from '../../env/net/http.ts'
+import { yieldToEventLoop } from '../../env/time/scheduler.ts'
+import { ErrorCode, errorName, KafkaError } from '../../protocol/errors.ts'
+import { adviceOf, optionNamesOf, withOptionNames } from '../../util/error-message.ts'
+import { exceedsValues } from '../../util/json-size.ts'
+import { isBytes } from '../../util/realms.ts'
+import { textOf } from '../../util/text.ts'
+import { type Admission, requireLocal } from './admission.ts'
+import { badRequest, HttpError, notFound, tooLarge } from './http-error.ts'
+import { matches, parametersOf, splitPath } from './matching.ts'
+import type { Call, Method, Route } from './route.ts'
+import { queryValue, validate, validationError } from './schema.ts'
 
 export const JSON_TYPE = 'application/json'
 const COMMON_HEADERS = {
@@ -65,8 +65,10 @@ export interface RouterOptions<C> {
 /** Dispatches requests to routes, and converts their results and errors to responses. */
 export class Router<C> implements HttpHandler {
   readonly #admission: Admission
+  private readonly options: RouterOptions<C>
 
-  constructor(private readonly options: RouterOptions<C>) {
+  constructor(options: RouterOptions<C>) {
+    this.options = options
     this.#admission = options.admission ?? requireLocal
   }
 
@@ -138,11 +140,11 @@ export class Router<C> implements HttpHandler {
 }
 
 class MethodNotAllowed extends HttpError {
-  constructor(
-    path: string,
-    readonly allowed: readonly Method[],
-  ) {
+  readonly allowed: readonly Method[]
+
+  constructor(path: string, allowed: readonly Method[]) {
     super(405, 'METHOD_NOT_ALLOWED', `${path} allows only ${allowed.join(', ')}`)
+    this.allowed = allowed
   }
 }
 

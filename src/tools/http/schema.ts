@@ -1,6 +1,6 @@
-import { withOptionNames } from '../../util/error-message.js'
-import { keyProblem, type Problem } from '../../util/key-path.js'
-import { badRequest } from './http-error.js'
+import { withOptionNames } from '../../util/error-message.ts'
+import { keyProblem, type Problem } from '../../util/key-path.ts'
+import { badRequest } from './http-error.ts'
 
 /** The subset of JSON Schema that the routes use. OpenAPI 3.1 uses the same keywords. */
 export interface JsonSchema {

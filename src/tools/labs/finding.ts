@@ -1,4 +1,4 @@
-import type { RecordView } from '../admin/views.js'
+import type { RecordView } from '../admin/views.ts'
 
 /** One result that a lab step displays. */
 export type Finding =

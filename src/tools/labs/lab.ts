@@ -1,5 +1,5 @@
-import { type Finding, YES_OR_NO } from './finding.js'
-import type { LabClusterOptions, Stage } from './stage.js'
+import { type Finding, YES_OR_NO } from './finding.ts'
+import type { LabClusterOptions, Stage } from './stage.ts'
 
 /** Related labs, in reading order. */
 export interface Chapter<Entry = Lab | TerminalLab> {

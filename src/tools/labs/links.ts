@@ -1,4 +1,4 @@
-import type { Link } from './lab.js'
+import type { Link } from './lab.ts'
 
 const page = (title: string, path: string): Link => ({
   title,

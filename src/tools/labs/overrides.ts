@@ -1,10 +1,10 @@
-import { isInternalTopic } from '../../broker/internal-topic.js'
-import { brokerConfigs } from '../../metadata/config/broker-configs.js'
-import type { ConfigTable } from '../../metadata/config/config-def.js'
-import { formatValue, parseKey } from '../../metadata/config/parse.js'
-import { ConfigResourceType } from '../../metadata/config/resource.js'
-import { topicConfigs } from '../../metadata/config/topic-configs.js'
-import type { EmbeddedCluster } from '../embedded/embedded-cluster.js'
+import { isInternalTopic } from '../../broker/internal-topic.ts'
+import { brokerConfigs } from '../../metadata/config/broker-configs.ts'
+import type { ConfigTable } from '../../metadata/config/config-def.ts'
+import { formatValue, parseKey } from '../../metadata/config/parse.ts'
+import { ConfigResourceType } from '../../metadata/config/resource.ts'
+import { topicConfigs } from '../../metadata/config/topic-configs.ts'
+import type { EmbeddedCluster } from '../embedded/embedded-cluster.ts'
 
 /** A node's identity and addresses, which every cluster must set. */
 const IDENTITY =

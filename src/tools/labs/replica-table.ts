@@ -1,5 +1,5 @@
-import { type Finding, table } from './finding.js'
-import type { Stage } from './stage.js'
+import { type Finding, table } from './finding.ts'
+import type { Stage } from './stage.ts'
 
 /** Compares the replicas of a topic's partition 0. */
 export function replicaTable({ cluster }: Stage, topic: string): Finding {

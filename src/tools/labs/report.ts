@@ -1,7 +1,7 @@
-import type { Finding } from './finding.js'
-import type { Lab, Prediction, Settings, Step } from './lab.js'
-import type { Override } from './overrides.js'
-import type { Narrator } from './run-lab.js'
+import type { Finding } from './finding.ts'
+import type { Lab, Prediction, Settings, Step } from './lab.ts'
+import type { Override } from './overrides.ts'
+import type { Narrator } from './run-lab.ts'
 
 interface StepReport {
   readonly says: string

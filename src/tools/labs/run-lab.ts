@@ -1,7 +1,7 @@
-import type { Finding } from './finding.js'
-import { type Lab, type Prediction, resolveSettings, type Settings, type Step } from './lab.js'
-import type { Override } from './overrides.js'
-import { Stage } from './stage.js'
+import type { Finding } from './finding.ts'
+import { type Lab, type Prediction, resolveSettings, type Settings, type Step } from './lab.ts'
+import type { Override } from './overrides.ts'
+import { Stage } from './stage.ts'
 
 /** Presents a lab while it runs. */
 export interface Narrator {

@@ -1,22 +1,22 @@
-import { parseAddress } from '../../env/net/address-text.js'
-import { systemNetwork } from '../../env/net/node-network.js'
-import { type Random, systemRandom } from '../../env/random.js'
-import { type Clock, pause, systemClock } from '../../env/time/clock.js'
-import type { ApiName } from '../../protocol/api-keys.js'
-import { Admin } from '../admin/admin.js'
-import { configTexts } from '../admin/config-texts.js'
-import type { NumericQuery } from '../admin/inspect/topic-records.js'
-import { TopicRecords } from '../admin/inspect/topic-records.js'
-import { partitionViews } from '../admin/partitions.js'
-import type { RecordView } from '../admin/views.js'
-import { ClusterClient } from '../cluster-client/cluster-client.js'
-import { loadConsole } from '../console/load-console.js'
-import type { Journal } from '../diagnostics/journal-entry.js'
-import { EmbeddedCluster } from '../embedded/embedded-cluster.js'
-import { KAFKA_EXPIRATION } from '../embedded/options/expiration.js'
-import type { ClusterOptions } from '../embedded/options/start-options.js'
-import { Producer, type ProducerOptions, type SendResult } from './client/producer.js'
-import { type Override, Overrides } from './overrides.js'
+import { parseAddress } from '../../env/net/address-text.ts'
+import { systemNetwork } from '../../env/net/node-network.ts'
+import { type Random, systemRandom } from '../../env/random.ts'
+import { type Clock, pause, systemClock } from '../../env/time/clock.ts'
+import type { ApiName } from '../../protocol/api-keys.ts'
+import { Admin } from '../admin/admin.ts'
+import { configTexts } from '../admin/config-texts.ts'
+import type { NumericQuery } from '../admin/inspect/topic-records.ts'
+import { TopicRecords } from '../admin/inspect/topic-records.ts'
+import { partitionViews } from '../admin/partitions.ts'
+import type { RecordView } from '../admin/views.ts'
+import { ClusterClient } from '../cluster-client/cluster-client.ts'
+import { loadConsole } from '../console/load-console.ts'
+import type { Journal } from '../diagnostics/journal-entry.ts'
+import { EmbeddedCluster } from '../embedded/embedded-cluster.ts'
+import { KAFKA_EXPIRATION } from '../embedded/options/expiration.ts'
+import type { ClusterOptions } from '../embedded/options/start-options.ts'
+import { Producer, type ProducerOptions, type SendResult } from './client/producer.ts'
+import { type Override, Overrides } from './overrides.ts'
 
 const POLL_MS = 10
 const TIMEOUT_MS = 60_000
@@ -40,12 +40,15 @@ export class Stage {
   readonly #cleanups: (() => unknown)[] = []
   readonly #clients = new Map<string, ClusterClient>()
   #admin: Admin | undefined
+  readonly cluster: EmbeddedCluster
+  private readonly ownConfig: object
+  private readonly collected: Overrides
 
-  private constructor(
-    readonly cluster: EmbeddedCluster,
-    private readonly ownConfig: object,
-    private readonly collected: Overrides,
-  ) {}
+  private constructor(cluster: EmbeddedCluster, ownConfig: object, collected: Overrides) {
+    this.cluster = cluster
+    this.ownConfig = ownConfig
+    this.collected = collected
+  }
 
   /** @param parent the lab's main stage, which also reports the overrides of this one */
   static async open(options?: LabClusterOptions, parent?: Stage): Promise<Stage> {

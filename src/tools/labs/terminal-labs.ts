@@ -1,4 +1,4 @@
-import type { TerminalLab } from './lab.js'
+import type { TerminalLab } from './lab.ts'
 
 export const THROUGHPUT: TerminalLab = {
   name: 'throughput',

@@ -1,7 +1,7 @@
-import { useRealTimers } from '../../env/time/machine-time.js'
-import { requireTicks } from '../../env/time/require-ticks.js'
-import { loadConsole } from '../console/load-console.js'
-import type { Exploration, ExploreOptions } from '../explore/exploration.js'
+import { useRealTimers } from '../../env/time/machine-time.ts'
+import { requireTicks } from '../../env/time/require-ticks.ts'
+import { loadConsole } from '../console/load-console.ts'
+import type { Exploration, ExploreOptions } from '../explore/exploration.ts'
 
 /**
  * Runs a test repeatedly, each time against a fresh broker and with one disturbance, until it fails or the
@@ -15,6 +15,6 @@ import type { Exploration, ExploreOptions } from '../explore/exploration.js'
 export async function explore(options: ExploreOptions): Promise<Exploration> {
   useRealTimers()
   await requireTicks()
-  const { runExploration } = await import('../explore/explorer.js')
+  const { runExploration } = await import('../explore/explorer.ts')
   return runExploration(options, loadConsole)
 }

@@ -1,8 +1,8 @@
-import { seedsOf } from '../embedded/embedded-kafka.js'
-import { profileIn } from '../embedded/options/profiles.js'
-import type { BrokerOptions } from '../embedded/options/start-options.js'
-import { loggerOf, withDefaultLogger } from '../embedded/options/user-logger.js'
-import { forOneBroker, forTests, mergeOptions } from '../embedded/project/project.js'
+import { seedsOf } from '../embedded/embedded-kafka.ts'
+import { profileIn } from '../embedded/options/profiles.ts'
+import type { BrokerOptions } from '../embedded/options/start-options.ts'
+import { loggerOf, withDefaultLogger } from '../embedded/options/user-logger.ts'
+import { forOneBroker, forTests, mergeOptions } from '../embedded/project/project.ts'
 
 /**
  * Completes a test's options from `SAMSA_PROFILE`, and then from its project file.
@@ -19,7 +19,7 @@ export async function withProject<T extends BrokerOptions>(
   if (typeof given.project !== 'string' || given.project === '') {
     throw new TypeError("project must be the path of a file, such as 'samsa.config.yaml'")
   }
-  const { loadProject } = await import('../embedded/project/project-file.js')
+  const { loadProject } = await import('../embedded/project/project-file.ts')
   const logger = loggerOf(withDefaultLogger(given).logger)
   const warn = (message: string): void =>
     logger.warn(

@@ -1,10 +1,10 @@
 // The messages between the page and the worker that runs its cluster.
 
-import type { ExchangeDescription } from '../capture/explain/story/story.js'
-import type { FrameView } from '../capture/views.js'
-import type { Finding, SentRequest } from '../labs/finding.js'
-import type { Lab, LabHeading, Settings, Step } from '../labs/lab.js'
-import type { Override } from '../labs/overrides.js'
+import type { ExchangeDescription } from '../capture/explain/story/story.ts'
+import type { FrameView } from '../capture/views.ts'
+import type { Finding, SentRequest } from '../labs/finding.ts'
+import type { Lab, LabHeading, Settings, Step } from '../labs/lab.ts'
+import type { Override } from '../labs/overrides.ts'
 
 export type Speed = 'slow' | 'narrated' | 'real' | 'fast'
 export type Acks = '0' | '1' | 'all'

@@ -1,4 +1,4 @@
-import type { ApiName } from '../../protocol/api-keys.js'
+import type { ApiName } from '../../protocol/api-keys.ts'
 
 /** A common task, described as the sequence of requests that performs it. */
 export interface Conversation {

@@ -1,6 +1,6 @@
 // Remedies for the errors that a user's own action can get.
 
-import type { ErrorName } from '../../protocol/errors.js'
+import type { ErrorName } from '../../protocol/errors.ts'
 
 export const PURGE_NEEDS_DELETE_POLICY =
   "records can be deleted only if the topic's cleanup.policy includes delete"

@@ -1,12 +1,12 @@
-import { ErrorCode, type ErrorName, isRetriableCode } from '../../protocol/errors.js'
-import { cluster } from './errors/cluster.js'
-import { groups } from './errors/groups.js'
-import { records } from './errors/records.js'
-import { requests } from './errors/requests.js'
-import { security } from './errors/security.js'
-import { topics } from './errors/topics.js'
-import { transactions } from './errors/transactions.js'
-import type { ErrorReference, ErrorText } from './types.js'
+import { ErrorCode, type ErrorName, isRetriableCode } from '../../protocol/errors.ts'
+import { cluster } from './errors/cluster.ts'
+import { groups } from './errors/groups.ts'
+import { records } from './errors/records.ts'
+import { requests } from './errors/requests.ts'
+import { security } from './errors/security.ts'
+import { topics } from './errors/topics.ts'
+import { transactions } from './errors/transactions.ts'
+import type { ErrorReference, ErrorText } from './types.ts'
 
 const texts: { readonly [name in ErrorName]: ErrorText } = {
   ...requests,

@@ -1,7 +1,7 @@
-import { type ErrorName, errorName, type KafkaError } from '../../protocol/errors.js'
-import { durationMs } from '../../util/duration.js'
-import { ERROR_REMEDIES } from './error-remedies.js'
-import { errorReferences } from './errors.js'
+import { type ErrorName, errorName, type KafkaError } from '../../protocol/errors.ts'
+import { durationMs } from '../../util/duration.ts'
+import { ERROR_REMEDIES } from './error-remedies.ts'
+import { errorReferences } from './errors.ts'
 
 /** The message of Apache Kafka and samsa for a config that is not a number. */
 const NOT_A_NUMBER = /Invalid value (.*) for configuration (\S+): Not a number of type (\w+)$/

@@ -1,10 +1,10 @@
-import { type Fields, structFields } from '../../protocol/codec/field.js'
-import { cluster, tiered } from './fields/cluster.js'
-import { common } from './fields/common.js'
-import { groups, share } from './fields/groups.js'
-import { security } from './fields/security.js'
-import { streams } from './fields/streams.js'
-import type { FieldTexts } from './types.js'
+import { type Fields, structFields } from '../../protocol/codec/field.ts'
+import { cluster, tiered } from './fields/cluster.ts'
+import { common } from './fields/common.ts'
+import { groups, share } from './fields/groups.ts'
+import { security } from './fields/security.ts'
+import { streams } from './fields/streams.ts'
+import type { FieldTexts } from './types.ts'
 
 /** Descriptions of fields that several messages share. */
 export const sharedTexts: FieldTexts = {

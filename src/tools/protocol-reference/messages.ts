@@ -1,24 +1,24 @@
-import { RequestHeader, ResponseHeader } from '../../protocol/codec/headers.js'
-import type { AnyMessage } from '../../protocol/codec/index.js'
+import { RequestHeader, ResponseHeader } from '../../protocol/codec/headers.ts'
+import type { AnyMessage } from '../../protocol/codec/index.ts'
 import {
   type CoordinatorRecordType,
   groupRecords,
   metadataRecords,
   shareStateRecords,
   transactionRecords,
-} from '../../protocol/record-types.js'
-import * as consumerProtocol from '../../protocol/schema/consumer-protocol.js'
-import * as controlRecords from '../../protocol/schema/control-records.js'
-import * as principal from '../../protocol/schema/principal.js'
-import * as producerSnapshot from '../../protocol/schema/producer-snapshot.js'
-import * as quorumState from '../../protocol/schema/quorum-state.js'
-import * as remoteLog from '../../protocol/schema/remote-log-records.js'
-import { fieldReference } from './fields.js'
-import { formats } from './messages/formats.js'
-import { internalTopics } from './messages/internal-topics.js'
-import { metadataLog } from './messages/metadata-log.js'
-import { recordBatches } from './messages/record-batches.js'
-import type { DataReference, MessageTexts } from './types.js'
+} from '../../protocol/record-types.ts'
+import * as consumerProtocol from '../../protocol/schema/consumer-protocol.ts'
+import * as controlRecords from '../../protocol/schema/control-records.ts'
+import * as principal from '../../protocol/schema/principal.ts'
+import * as producerSnapshot from '../../protocol/schema/producer-snapshot.ts'
+import * as quorumState from '../../protocol/schema/quorum-state.ts'
+import * as remoteLog from '../../protocol/schema/remote-log-records.ts'
+import { fieldReference } from './fields.ts'
+import { formats } from './messages/formats.ts'
+import { internalTopics } from './messages/internal-topics.ts'
+import { metadataLog } from './messages/metadata-log.ts'
+import { recordBatches } from './messages/record-batches.ts'
+import type { DataReference, MessageTexts } from './types.ts'
 
 const byType = (records: AnyMessage[]): AnyMessage[] => records.sort((a, b) => a.key - b.key)
 

@@ -1,11 +1,11 @@
-import { connections } from './rules/connections.js'
-import { fetching } from './rules/fetching.js'
-import { files } from './rules/files.js'
-import { groups } from './rules/groups.js'
-import { producing } from './rules/producing.js'
-import { topics } from './rules/topics.js'
-import { transactions } from './rules/transactions.js'
-import type { RuleChapter } from './types.js'
+import { connections } from './rules/connections.ts'
+import { fetching } from './rules/fetching.ts'
+import { files } from './rules/files.ts'
+import { groups } from './rules/groups.ts'
+import { producing } from './rules/producing.ts'
+import { topics } from './rules/topics.ts'
+import { transactions } from './rules/transactions.ts'
+import type { RuleChapter } from './types.ts'
 
 /** The rules of the protocol. `test/oracle/rules` has the evidence from Apache Kafka for each. */
 export const ruleChapters: readonly RuleChapter[] = [

@@ -1,5 +1,5 @@
-import type { ApiName } from '../../protocol/api-keys.js'
-import type { ErrorName } from '../../protocol/errors.js'
+import type { ApiName } from '../../protocol/api-keys.ts'
+import type { ErrorName } from '../../protocol/errors.ts'
 
 /**
  * Field descriptions. A key is a field path without indexes (`topics.partitions.fetchOffset`) or a

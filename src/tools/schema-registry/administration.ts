@@ -1,9 +1,9 @@
 // Helpers for the tools that change schemas: the command and the console.
 
-import { groupListing } from '../admin/inspect/groups.js'
-import type { Brokers } from '../cluster-client/brokers.js'
-import type { SchemaReference } from './model.js'
-import { registryError } from './registry-error.js'
+import { groupListing } from '../admin/inspect/groups.ts'
+import type { Brokers } from '../cluster-client/brokers.ts'
+import type { SchemaReference } from './model.ts'
+import { registryError } from './registry-error.ts'
 
 /** The protocol type of the group in which Confluent Schema Registry elects its leader. */
 const ELECTION_PROTOCOL = 'sr'

@@ -1,8 +1,8 @@
-import type { SubjectSchema } from './model.js'
-import { registryError } from './registry-error.js'
-import type { SchemaState } from './state/schema-state.js'
-import { contextOf, DEFAULT_CONTEXT } from './state/subject-name.js'
-import { inContext } from './subjects.js'
+import type { SubjectSchema } from './model.ts'
+import { registryError } from './registry-error.ts'
+import type { SchemaState } from './state/schema-state.ts'
+import { contextOf, DEFAULT_CONTEXT } from './state/subject-name.ts'
+import { inContext } from './subjects.ts'
 
 /**
  * Returns all versions that have an id.

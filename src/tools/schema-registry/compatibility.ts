@@ -1,6 +1,6 @@
-import type { Incompatibility, SchemaSource } from './format.js'
-import type { Formats } from './formats.js'
-import type { CompatibilityLevel, SchemaType, SubjectSchema } from './model.js'
+import type { Incompatibility, SchemaSource } from './format.ts'
+import type { Formats } from './formats.ts'
+import type { CompatibilityLevel, SchemaType, SubjectSchema } from './model.ts'
 
 /** BACKWARD: the new schema reads old data. FORWARD: the old schema reads new data. FULL: both. */
 type Direction = 'BACKWARD' | 'FORWARD' | 'FULL'

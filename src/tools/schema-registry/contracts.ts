@@ -1,6 +1,6 @@
-import type { Config, Metadata, Rule, RuleSet } from './model.js'
-import { registryError } from './registry-error.js'
-import { normalizeMetadata, normalizeRuleSet } from './state/content.js'
+import type { Config, Metadata, Rule, RuleSet } from './model.ts'
+import { registryError } from './registry-error.ts'
+import { normalizeMetadata, normalizeRuleSet } from './state/content.ts'
 
 const MAX_RULE_NAME_LENGTH = 256
 const RULE_NAME = /^[\p{L}_][\p{L}\p{Nd}_-]*$/u

@@ -1,6 +1,6 @@
-import type { SubjectSchema } from './model.js'
-import { requireWritable } from './registration.js'
-import { registryError } from './registry-error.js'
+import type { SubjectSchema } from './model.ts'
+import { requireWritable } from './registration.ts'
+import { registryError } from './registry-error.ts'
 import {
   configRecord,
   deletedSubject,
@@ -9,11 +9,11 @@ import {
   type RegistryRecord,
   removedSchema,
   schemaRecord,
-} from './state/records.js'
-import type { SchemaState } from './state/schema-state.js'
-import { contextOf } from './state/subject-name.js'
-import { findVersion, type VersionName, versionsOf } from './subjects.js'
-import type { Decision } from './writer.js'
+} from './state/records.ts'
+import type { SchemaState } from './state/schema-state.ts'
+import { contextOf } from './state/subject-name.ts'
+import { findVersion, type VersionName, versionsOf } from './subjects.ts'
+import type { Decision } from './writer.ts'
 
 export function decideVersionDeletion(
   state: SchemaState,

@@ -1,5 +1,5 @@
-import { isObject, JsonError, parseJson } from '../../util/json.js'
-import type { SchemaType } from './model.js'
+import { isObject, JsonError, parseJson } from '../../util/json.ts'
+import type { SchemaType } from './model.ts'
 
 const TYPES_BY_EXTENSION: ReadonlyMap<string | undefined, SchemaType> = new Map([
   ['avsc', 'AVRO'],

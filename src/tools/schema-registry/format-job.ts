@@ -1,6 +1,6 @@
-import type { Job } from '../../env/threads/executor.js'
-import type { ExplainWork, Finding, Incompatibility, SchemaFormat, SchemaSource } from './format.js'
-import type { SchemaType } from './model.js'
+import type { Job } from '../../env/threads/executor.ts'
+import type { ExplainWork, Finding, Incompatibility, SchemaFormat, SchemaSource } from './format.ts'
+import type { SchemaType } from './model.ts'
 
 /** An operation for a schema format to perform. */
 export interface FormatWork {
@@ -25,9 +25,9 @@ const MAX_INCOMPATIBILITIES = 1000
 
 /** Each format is loaded on first use. */
 const FORMATS: Record<SchemaType, () => Promise<SchemaFormat>> = {
-  AVRO: async () => (await import('./avro/index.js')).avro,
-  JSON: async () => (await import('./json/index.js')).json,
-  PROTOBUF: async () => (await import('./protobuf/index.js')).protobuf,
+  AVRO: async () => (await import('./avro/index.ts')).avro,
+  JSON: async () => (await import('./json/index.ts')).json,
+  PROTOBUF: async () => (await import('./protobuf/index.ts')).protobuf,
 }
 
 /** Returns validation errors in the result, because errors lose their class when they leave a worker. */

@@ -1,4 +1,4 @@
-import type { Json } from '../../util/json.js'
+import type { Json } from '../../util/json.ts'
 
 /** A submitted schema with its resolved references. */
 export interface SchemaSource {

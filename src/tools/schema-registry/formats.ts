@@ -1,20 +1,20 @@
-import { moduleBase } from '../../env/process/runtime-require.js'
+import { moduleBase } from '../../env/process/runtime-require.ts'
 import {
   type Executor,
   ExecutorFullError,
   inlineExecutor,
   type Job,
   JobTimeoutError,
-} from '../../env/threads/executor.js'
-import { ThreadExecutor } from '../../env/threads/thread-executor.js'
-import type { DataWork, DecodedText, DecodeOptions } from './decoding/data-job.js'
-import type { EncodedValues, ValueWork } from './decoding/value-job.js'
-import type { ExplainWork, Finding, Incompatibility, SchemaSource } from './format.js'
-import type { FormatResult, FormatWork } from './format-job.js'
-import type { SchemaType } from './model.js'
-import { invalidSchema, registryError } from './registry-error.js'
-import { TextCache } from './text-cache.js'
-import type { PayloadProblem, PayloadWork, RecordNameWork } from './validation/jobs.js'
+} from '../../env/threads/executor.ts'
+import { ThreadExecutor } from '../../env/threads/thread-executor.ts'
+import type { DataWork, DecodedText, DecodeOptions } from './decoding/data-job.ts'
+import type { EncodedValues, ValueWork } from './decoding/value-job.ts'
+import type { ExplainWork, Finding, Incompatibility, SchemaSource } from './format.ts'
+import type { FormatResult, FormatWork } from './format-job.ts'
+import type { SchemaType } from './model.ts'
+import { invalidSchema, registryError } from './registry-error.ts'
+import { TextCache } from './text-cache.ts'
+import type { PayloadProblem, PayloadWork, RecordNameWork } from './validation/jobs.ts'
 
 /** The bundled source of `worker.ts`, injected by the build. */
 declare const SAMSA_SCHEMA_WORKER: string
@@ -23,25 +23,25 @@ declare const SAMSA_SCHEMA_WORKER: string
 // unavailable.
 const formatJob: Job<FormatWork, FormatResult> = {
   name: 'schema-format',
-  run: async (work) => (await import('./thread-jobs.js')).formatJob.run(work),
+  run: async (work) => (await import('./thread-jobs.ts')).formatJob.run(work),
 }
 const dataJob: Job<DataWork, { readonly texts: readonly DecodedText[] }> = {
   name: 'schema-data',
-  run: async (work) => (await import('./thread-jobs.js')).dataJob.run(work),
+  run: async (work) => (await import('./thread-jobs.ts')).dataJob.run(work),
 }
 const valueJob: Job<ValueWork, EncodedValues> = {
   name: 'schema-values',
   extraMs: ({ values }) => timeForBytes(values.reduce((sum, { length }) => sum + length, 0)),
-  run: async (work) => (await import('./thread-jobs.js')).valueJob.run(work),
+  run: async (work) => (await import('./thread-jobs.ts')).valueJob.run(work),
 }
 const payloadJob: Job<PayloadWork, { readonly problems: readonly PayloadProblem[] }> = {
   name: 'schema-payloads',
   extraMs: ({ timeoutMs }) => timeoutMs,
-  run: async (work) => (await import('./thread-jobs.js')).payloadJob.run(work),
+  run: async (work) => (await import('./thread-jobs.ts')).payloadJob.run(work),
 }
 const recordNameJob: Job<RecordNameWork, { readonly name: string | undefined }> = {
   name: 'schema-record-name',
-  run: async (work) => (await import('./thread-jobs.js')).recordNameJob.run(work),
+  run: async (work) => (await import('./thread-jobs.ts')).recordNameJob.run(work),
 }
 
 /** Maximum total size of cached schemas and results, in characters. */
@@ -65,8 +65,11 @@ const timeForBytes = (bytes: number): number => Math.round((CHECK_MS_PER_MIB * b
 export class Formats {
   readonly #cache = new TextCache<FormatResult>(MAX_CACHED_LENGTH)
   #isClosed = false
+  private readonly executor: Executor
 
-  constructor(private readonly executor: Executor = openExecutor()) {}
+  constructor(executor: Executor = openExecutor()) {
+    this.executor = executor
+  }
 
   /** @returns the text to store and serve */
   async print(type: SchemaType, source: SchemaSource, isNormal = false): Promise<string> {

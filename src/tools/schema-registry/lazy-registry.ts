@@ -1,13 +1,16 @@
-import type { RegistryOptions, SchemaRegistry } from './registry.js'
+import type { RegistryOptions, SchemaRegistry } from './registry.ts'
 
 /** Loads the schema registry on first use, since many brokers never need it. */
 export class LazyRegistry {
   #registry: Promise<SchemaRegistry> | undefined
+  private readonly options: RegistryOptions
 
-  constructor(private readonly options: RegistryOptions) {}
+  constructor(options: RegistryOptions) {
+    this.options = options
+  }
 
   get(): Promise<SchemaRegistry> {
-    this.#registry ??= import('./registry.js').then(
+    this.#registry ??= import('./registry.ts').then(
       ({ SchemaRegistry }) => new SchemaRegistry(this.options),
     )
     return this.#registry

@@ -1,4 +1,4 @@
-import { WorkBudget, yieldToEventLoop } from '../../env/time/scheduler.js'
+import { WorkBudget, yieldToEventLoop } from '../../env/time/scheduler.ts'
 
 /** Above this size, each step of parsing or encoding a schema can take milliseconds. */
 const LARGE_BYTES = 64 * 1024

@@ -1,8 +1,8 @@
 /** Resolves the references of a schema, wherever the referenced schemas are stored. */
-import type { SchemaSource } from './format.js'
-import type { SchemaContent, SchemaReference } from './model.js'
-import { invalidSchema } from './registry-error.js'
-import { referredSubject } from './state/subject-name.js'
+import type { SchemaSource } from './format.ts'
+import type { SchemaContent, SchemaReference } from './model.ts'
+import { invalidSchema } from './registry-error.ts'
+import { referredSubject } from './state/subject-name.ts'
 
 /** Maximum number of direct and transitive references of one schema. */
 const MAX_REFERENCES = 1000

@@ -31,17 +31,17 @@ export type RegistryErrorName = keyof typeof REGISTRY_ERRORS
 
 /** A registry error in the form that clients receive. */
 export class RegistryError extends Error {
+  readonly status: number
+  readonly errorCode: number
+
   /**
    * @param status the HTTP status
    * @param errorCode the `error_code` of the response, such as 40401
    */
-  constructor(
-    readonly status: number,
-    readonly errorCode: number,
-    message: string,
-    options?: ErrorOptions,
-  ) {
+  constructor(status: number, errorCode: number, message: string, options?: ErrorOptions) {
     super(message, options)
+    this.status = status
+    this.errorCode = errorCode
     this.name = 'RegistryError'
   }
 }

@@ -1,7 +1,7 @@
-import { type Random, systemRandom } from '../../env/random.js'
-import { type Clock, pause, systemClock } from '../../env/time/clock.js'
-import { excerpt } from '../../util/format.js'
-import { RegistryError } from './registry-error.js'
+import { type Random, systemRandom } from '../../env/random.ts'
+import { type Clock, pause, systemClock } from '../../env/time/clock.ts'
+import { excerpt } from '../../util/format.ts'
+import { RegistryError } from './registry-error.ts'
 
 const MEDIA_TYPE = 'application/vnd.schemaregistry.v1+json'
 
@@ -51,13 +51,13 @@ export class RegistryTransport {
   readonly #url: string
   readonly #headers: Readonly<Record<string, string>>
   #successes = 0
+  private readonly clock: Clock
+  private readonly random: Random
 
   /** @param url may include credentials: `http://user:password@host:8081` */
-  constructor(
-    url: string,
-    private readonly clock: Clock = systemClock,
-    private readonly random: Random = systemRandom,
-  ) {
+  constructor(url: string, clock: Clock = systemClock, random: Random = systemRandom) {
+    this.clock = clock
+    this.random = random
     const { username, password, origin, pathname } = new URL(url)
     this.#url = `${origin}${pathname.replace(/\/$/, '')}`
     const login = [username, password].map(decodeURIComponent).join(':')

@@ -1,12 +1,12 @@
-import type { Logger } from '../../env/logger.js'
-import type { Executor } from '../../env/threads/executor.js'
-import type { Clocks } from '../../env/time/clock.js'
-import type { Brokers } from '../cluster-client/brokers.js'
-import { findByGuid, findById, idsOf, namesOf } from './by-id.js'
-import { decideSubjectDeletion, decideVersionDeletion } from './deletion.js'
-import type { SchemaSource } from './format.js'
-import { Formats } from './formats.js'
-import { flatMapInSlices } from './long-steps.js'
+import type { Logger } from '../../env/logger.ts'
+import type { Executor } from '../../env/threads/executor.ts'
+import type { Clocks } from '../../env/time/clock.ts'
+import type { Brokers } from '../cluster-client/brokers.ts'
+import { findByGuid, findById, idsOf, namesOf } from './by-id.ts'
+import { decideSubjectDeletion, decideVersionDeletion } from './deletion.ts'
+import type { SchemaSource } from './format.ts'
+import { Formats } from './formats.ts'
+import { flatMapInSlices } from './long-steps.ts'
 import {
   type Config,
   type ConfigUpdate,
@@ -16,11 +16,11 @@ import {
   type SchemaRequest,
   type SchemaType,
   type SubjectSchema,
-} from './model.js'
-import { checkRegistration, decideRegistration, problemsWith } from './registration.js'
-import { registryError } from './registry-error.js'
-import { findSame, parseSchemaRequest } from './schema-request.js'
-import { SchemasLog } from './schemas-log.js'
+} from './model.ts'
+import { checkRegistration, decideRegistration, problemsWith } from './registration.ts'
+import { registryError } from './registry-error.ts'
+import { findSame, parseSchemaRequest } from './schema-request.ts'
+import { SchemasLog } from './schemas-log.ts'
 import {
   configOf,
   decideConfig,
@@ -28,11 +28,11 @@ import {
   decideMode,
   decideModeDeletion,
   modeOf,
-} from './setting-changes.js'
-import { removedContext } from './state/records.js'
-import type { SchemaState } from './state/schema-state.js'
-import { contextOf, DEFAULT_CONTEXT } from './state/subject-name.js'
-import { isLeaderUnavailable, withRegistryErrors } from './store-errors.js'
+} from './setting-changes.ts'
+import { removedContext } from './state/records.ts'
+import type { SchemaState } from './state/schema-state.ts'
+import { contextOf, DEFAULT_CONTEXT } from './state/subject-name.ts'
+import { isLeaderUnavailable, withRegistryErrors } from './store-errors.ts'
 import {
   type DeletedFilter,
   findVersion,
@@ -42,10 +42,10 @@ import {
   type VersionName,
   validateSubject,
   versionsOf,
-} from './subjects.js'
-import { type Decision, Writer } from './writer.js'
+} from './subjects.ts'
+import { type Decision, Writer } from './writer.ts'
 
-export type { DeletedFilter, VersionName } from './subjects.js'
+export type { DeletedFilter, VersionName } from './subjects.ts'
 
 export interface RegistryOptions {
   /** Called on each use. */

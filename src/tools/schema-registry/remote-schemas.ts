@@ -1,11 +1,11 @@
-import type { SchemaSource } from './format.js'
-import type { Config, ConfigUpdate, SchemaRequest, SubjectSchema } from './model.js'
-import { fetchSource, type Referrer } from './references.js'
-import type { CompatibilityVerdict } from './registry.js'
-import { unlessAbsent } from './registry-error.js'
-import { RegistryTransport } from './registry-transport.js'
-import { contextOf, DEFAULT_CONTEXT } from './state/subject-name.js'
-import { TextCache } from './text-cache.js'
+import type { SchemaSource } from './format.ts'
+import type { Config, ConfigUpdate, SchemaRequest, SubjectSchema } from './model.ts'
+import { fetchSource, type Referrer } from './references.ts'
+import type { CompatibilityVerdict } from './registry.ts'
+import { unlessAbsent } from './registry-error.ts'
+import { RegistryTransport } from './registry-transport.ts'
+import { contextOf, DEFAULT_CONTEXT } from './state/subject-name.ts'
+import { TextCache } from './text-cache.ts'
 
 /** Defaults for the fields that responses omit. */
 const BY_DEFAULT = { schemaType: 'AVRO', references: [] } as const

@@ -1,5 +1,5 @@
-import type { Finding } from './format.js'
-import type { CompatibilityLevel } from './model.js'
+import type { Finding } from './format.ts'
+import type { CompatibilityLevel } from './model.ts'
 
 /** The result for the consumers of one direction. */
 export interface Reading {

@@ -1,6 +1,6 @@
 /** The sentences of a review, which the commands, the seeds and the console share. */
-import { listText } from '../../util/format.js'
-import { type Comparison, directionsOf, passes, type Reading, type Review } from './review-model.js'
+import { listText } from '../../util/format.ts'
+import { type Comparison, directionsOf, passes, type Reading, type Review } from './review-model.ts'
 
 const QUESTIONS = {
   backward: 'Can new consumers read old records?',

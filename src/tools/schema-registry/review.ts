@@ -1,20 +1,20 @@
 /** Compares a changed schema with earlier ones, in both directions. */
-import { nearestName } from '../../metadata/config/nearest-name.js'
-import { mapInBatches } from '../../util/map-in-batches.js'
-import { agesOf, type SchemaSource } from './format.js'
-import type { Formats } from './formats.js'
+import { nearestName } from '../../metadata/config/nearest-name.ts'
+import { mapInBatches } from '../../util/map-in-batches.ts'
+import { agesOf, type SchemaSource } from './format.ts'
+import type { Formats } from './formats.ts'
 import type {
   CompatibilityLevel,
   Config,
   SchemaContent,
   SchemaType,
   SubjectSchema,
-} from './model.js'
-import type { SchemaRegistry } from './registry.js'
-import { RegistryError, registryError, unlessAbsent } from './registry-error.js'
-import type { RemoteSchemas } from './remote-schemas.js'
-import { type Comparison, passes, type Reading, type Review } from './review-model.js'
-import { reviewText } from './review-text.js'
+} from './model.ts'
+import type { SchemaRegistry } from './registry.ts'
+import { RegistryError, registryError, unlessAbsent } from './registry-error.ts'
+import type { RemoteSchemas } from './remote-schemas.ts'
+import { type Comparison, passes, type Reading, type Review } from './review-model.ts'
+import { reviewText } from './review-text.ts'
 
 export const DEFAULT_LEVEL = 'BACKWARD'
 

@@ -1,7 +1,7 @@
 // Finds the names by which a schema refers to other files. An invalid schema has none: the registry
 // reports its error.
-import { parseJson, printJson } from '../../util/json.js'
-import type { SchemaType } from './model.js'
+import { parseJson, printJson } from '../../util/json.ts'
+import type { SchemaType } from './model.ts'
 
 const AVRO_UNNAMED = /^(null|boolean|int|long|float|double|bytes|string|array|map)$/
 const AVRO_NAMED = /^(record|error|enum|fixed)$/
@@ -32,8 +32,8 @@ const isObject = (node: unknown): node is Readonly<Record<string, unknown>> =>
   typeof node === 'object' && node !== null
 
 async function protobufImports(text: string): Promise<readonly string[]> {
-  const { protobuf } = await import('./protobuf/index.js')
-  const { builtIn } = await import('./protobuf/built-in.js')
+  const { protobuf } = await import('./protobuf/index.ts')
+  const { builtIn } = await import('./protobuf/built-in.ts')
   try {
     return protobuf.imports(text).filter((name) => builtIn(name) === undefined)
   } catch (error) {

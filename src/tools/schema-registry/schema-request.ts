@@ -1,5 +1,5 @@
-import type { SchemaSource } from './format.js'
-import type { Formats } from './formats.js'
+import type { SchemaSource } from './format.ts'
+import type { Formats } from './formats.ts'
 import {
   type Metadata,
   SCHEMA_TYPES,
@@ -8,10 +8,10 @@ import {
   type SchemaRequest,
   type SchemaType,
   type SubjectSchema,
-} from './model.js'
-import { registryError } from './registry-error.js'
-import { normalizeMetadata, normalizeRuleSet } from './state/content.js'
-import type { SchemaState } from './state/schema-state.js'
+} from './model.ts'
+import { registryError } from './registry-error.ts'
+import { normalizeMetadata, normalizeRuleSet } from './state/content.ts'
+import type { SchemaState } from './state/schema-state.ts'
 
 /** A metadata property that requests a specific version, even if an earlier one has the same text. */
 const VERSION_PROPERTY = 'confluent:version'

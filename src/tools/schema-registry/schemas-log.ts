@@ -1,9 +1,9 @@
-import { type ErrorTest, hasCode, isRetriable, retry } from '../../client/retry.js'
-import type { Logger } from '../../env/logger.js'
-import { NetworkError } from '../../env/net/network.js'
-import { type Clock, type Clocks, pause } from '../../env/time/clock.js'
-import { yieldToEventLoop } from '../../env/time/scheduler.js'
-import { ErrorCode, KafkaError } from '../../protocol/errors.js'
+import { type ErrorTest, hasCode, isRetriable, retry } from '../../client/retry.ts'
+import type { Logger } from '../../env/logger.ts'
+import { NetworkError } from '../../env/net/network.ts'
+import { type Clock, type Clocks, pause } from '../../env/time/clock.ts'
+import { yieldToEventLoop } from '../../env/time/scheduler.ts'
+import { ErrorCode, KafkaError } from '../../protocol/errors.ts'
 import {
   batchesOf,
   buildBatch,
@@ -14,14 +14,14 @@ import {
   lastSequence,
   producerId,
   recordsOf,
-} from '../../protocol/records/index.js'
-import { Admin } from '../admin/admin.js'
-import type { Brokers } from '../cluster-client/brokers.js'
-import { yieldIfLarge } from './long-steps.js'
-import { SCHEMAS_TOPIC } from './model.js'
-import { SchemasPartition } from './schemas-partition.js'
-import type { RegistryRecord } from './state/records.js'
-import { SchemaState } from './state/schema-state.js'
+} from '../../protocol/records/index.ts'
+import { Admin } from '../admin/admin.ts'
+import type { Brokers } from '../cluster-client/brokers.ts'
+import { yieldIfLarge } from './long-steps.ts'
+import { SCHEMAS_TOPIC } from './model.ts'
+import { SchemasPartition } from './schemas-partition.ts'
+import type { RegistryRecord } from './state/records.ts'
+import { SchemaState } from './state/schema-state.ts'
 
 /**
  * The producer id that all samsa registries share: `samsa` in ASCII, which Kafka never reaches when
@@ -100,12 +100,12 @@ export class SchemasLog {
   #isLeaderless = false
   #reading: Promise<void> | undefined
   #nextReading: Promise<void> | undefined
+  private readonly clocks: Clocks
+  private readonly logger: Logger
 
-  constructor(
-    brokers: () => Brokers,
-    private readonly clocks: Clocks,
-    private readonly logger: Logger,
-  ) {
+  constructor(brokers: () => Brokers, clocks: Clocks, logger: Logger) {
+    this.clocks = clocks
+    this.logger = logger
     this.#partition = new SchemasPartition(SCHEMAS_TOPIC, brokers)
     this.#admin = new Admin(brokers)
     this.#clock = clocks.pacing

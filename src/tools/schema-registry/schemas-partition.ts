@@ -1,18 +1,18 @@
-import type { RequestClient } from '../../client/node-client.js'
-import { ErrorCode, requireNone } from '../../protocol/errors.js'
+import type { RequestClient } from '../../client/node-client.ts'
+import { ErrorCode, requireNone } from '../../protocol/errors.ts'
 import {
   DescribeProducersRequest,
   DescribeProducersResponse,
-} from '../../protocol/schema/describe-producers.js'
-import { MetadataRequest, MetadataResponse } from '../../protocol/schema/metadata.js'
+} from '../../protocol/schema/describe-producers.ts'
+import { MetadataRequest, MetadataResponse } from '../../protocol/schema/metadata.ts'
 import {
   OffsetForLeaderEpochRequest,
   OffsetForLeaderEpochResponse,
-} from '../../protocol/schema/offset-for-leader-epoch.js'
-import { ProduceRequest, ProduceResponse } from '../../protocol/schema/produce.js'
-import type { Brokers } from '../cluster-client/brokers.js'
-import { type FetchedPartition, fetchPartition } from '../cluster-client/consumer/fetch.js'
-import { EARLIEST, timestampQuery } from '../cluster-client/list-offsets.js'
+} from '../../protocol/schema/offset-for-leader-epoch.ts'
+import { ProduceRequest, ProduceResponse } from '../../protocol/schema/produce.ts'
+import type { Brokers } from '../cluster-client/brokers.ts'
+import { type FetchedPartition, fetchPartition } from '../cluster-client/consumer/fetch.ts'
+import { EARLIEST, timestampQuery } from '../cluster-client/list-offsets.ts'
 
 const METADATA_VERSION = 12
 /** The first version with topic ids, which distinguish a recreated topic. */
@@ -37,10 +37,13 @@ const METADATA = [MetadataRequest, MetadataResponse, METADATA_VERSION] as const
  * that take a topic id fail if the topic was deleted and recreated.
  */
 export class SchemasPartition {
-  constructor(
-    private readonly topic: string,
-    private readonly brokers: () => Brokers,
-  ) {}
+  private readonly topic: string
+  private readonly brokers: () => Brokers
+
+  constructor(topic: string, brokers: () => Brokers) {
+    this.topic = topic
+    this.brokers = brokers
+  }
 
   /** @returns undefined if the topic does not exist */
   async find(): Promise<FoundTopic | undefined> {

@@ -1,11 +1,11 @@
-import { checkRuleSet } from './contracts.js'
-import { COMPATIBILITY_LEVELS, type Config, type ConfigUpdate, MODES, type Mode } from './model.js'
-import { registryError } from './registry-error.js'
-import { configRecord, modeRecord } from './state/records.js'
-import { normalizeConfig } from './state/registry-settings.js'
-import type { SchemaState } from './state/schema-state.js'
-import { contextOf, parseSubject } from './state/subject-name.js'
-import type { Decision } from './writer.js'
+import { checkRuleSet } from './contracts.ts'
+import { COMPATIBILITY_LEVELS, type Config, type ConfigUpdate, MODES, type Mode } from './model.ts'
+import { registryError } from './registry-error.ts'
+import { configRecord, modeRecord } from './state/records.ts'
+import { normalizeConfig } from './state/registry-settings.ts'
+import type { SchemaState } from './state/schema-state.ts'
+import { contextOf, parseSubject } from './state/subject-name.ts'
+import type { Decision } from './writer.ts'
 
 /**
  * Returns the subject's own config, or with `isInForce` the effective one.

@@ -1,6 +1,6 @@
-import { NetworkError } from '../../env/net/network.js'
-import { ErrorCode, KafkaError } from '../../protocol/errors.js'
-import { type RegistryErrorName, registryError } from './registry-error.js'
+import { NetworkError } from '../../env/net/network.ts'
+import { ErrorCode, KafkaError } from '../../protocol/errors.ts'
+import { type RegistryErrorName, registryError } from './registry-error.ts'
 
 /** The registry error for each broker error. All others map to STORE_ERROR. */
 const NAMES = new Map<ErrorCode, RegistryErrorName>([

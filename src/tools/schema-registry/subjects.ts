@@ -1,13 +1,13 @@
-import type { SubjectSchema } from './model.js'
-import { registryError } from './registry-error.js'
-import { LATEST, type SchemaState } from './state/schema-state.js'
+import type { SubjectSchema } from './model.ts'
+import { registryError } from './registry-error.ts'
+import { LATEST, type SchemaState } from './state/schema-state.ts'
 import {
   contextOf,
   GLOBAL_CONTEXT,
   normalizeSubject,
   parseSubject,
   subjectText,
-} from './state/subject-name.js'
+} from './state/subject-name.ts'
 
 /** Selects versions by their deletion state. */
 export interface DeletedFilter {

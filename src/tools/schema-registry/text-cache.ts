@@ -2,9 +2,12 @@
 export class TextCache<Value> {
   readonly #values = new Map<string, { readonly value: Value; readonly length: number }>()
   #length = 0
+  private readonly maxLength: number
 
   /** @param maxLength the total length, in characters */
-  constructor(private readonly maxLength: number) {}
+  constructor(maxLength: number) {
+    this.maxLength = maxLength
+  }
 
   get(key: string): Value | undefined {
     const found = this.#values.get(key)

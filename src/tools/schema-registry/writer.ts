@@ -1,8 +1,8 @@
-import { type Clock, pause } from '../../env/time/clock.js'
-import { registryError } from './registry-error.js'
-import type { SchemasLog } from './schemas-log.js'
-import type { RegistryRecord } from './state/records.js'
-import type { SchemaState } from './state/schema-state.js'
+import { type Clock, pause } from '../../env/time/clock.ts'
+import { registryError } from './registry-error.ts'
+import type { SchemasLog } from './schemas-log.ts'
+import type { RegistryRecord } from './state/records.ts'
+import type { SchemaState } from './state/schema-state.ts'
 
 /** The records and the result of a write. */
 export interface Decision<Result> {
@@ -24,11 +24,13 @@ export class Writer {
   #waiting = 0
   /** Whether the last write lost a race with another registry. */
   #isContended = false
+  private readonly log: SchemasLog
+  private readonly clock: Clock
 
-  constructor(
-    private readonly log: SchemasLog,
-    private readonly clock: Clock,
-  ) {}
+  constructor(log: SchemasLog, clock: Clock) {
+    this.log = log
+    this.clock = clock
+  }
 
   /**
    * @param decide called again after a concurrent write by another registry

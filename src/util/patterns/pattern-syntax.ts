@@ -12,7 +12,7 @@ import {
   SHORTHANDS,
   single,
   withAllCases,
-} from './character-sets.js'
+} from './character-sets.ts'
 
 export interface Translation {
   readonly expression: RegExp
@@ -53,8 +53,11 @@ class Translator {
   #hasCaselessReference = false
   /** The name of each capturing group. */
   readonly #groups: (string | undefined)[] = []
+  private readonly source: string
 
-  constructor(private readonly source: string) {}
+  constructor(source: string) {
+    this.source = source
+  }
 
   translate(): Translation {
     const size = this.#alternatives()

@@ -1,8 +1,8 @@
 import t from 'tap'
-import { runApacheAvro, verdictOf } from '../../support/avro/apache-avro.js'
-import { readRecorded } from '../../support/avro/recorded.js'
-import { generatePairs } from '../../support/avro/schemas.js'
-import { ciOrSoak } from '../../support/soak.js'
+import { runApacheAvro, verdictOf } from '../../support/avro/apache-avro.ts'
+import { readRecorded } from '../../support/avro/recorded.ts'
+import { generatePairs } from '../../support/avro/schemas.ts'
+import { ciOrSoak } from '../../support/soak.ts'
 
 const SEED = 16
 const PAIRS = ciOrSoak(2_000, 10_000)

@@ -1,8 +1,8 @@
 // Records Apache Avro's results for tests without Java: npx tsx test/compat/avro/record.ts
 import { writeFileSync } from 'node:fs'
-import { runApacheAvro } from '../../support/avro/apache-avro.js'
-import { RECORDED } from '../../support/avro/recorded.js'
-import { generatePairs } from '../../support/avro/schemas.js'
+import { runApacheAvro } from '../../support/avro/apache-avro.ts'
+import { RECORDED } from '../../support/avro/recorded.ts'
+import { generatePairs } from '../../support/avro/schemas.ts'
 
 const COUNT = 400
 const MAX_LENGTH = 1500

@@ -6,10 +6,10 @@ import t from 'tap'
 import {
   CLIENT_SETTINGS,
   type SettingNames,
-} from '../../../src/tools/diagnostics/diagnosis/rules/remedies/client-settings.js'
-import { MURMUR2_PARTITIONERS } from '../../../src/tools/diagnostics/diagnosis/rules/remedies/producers.js'
-import { type RunOptions, run } from '../../support/run.js'
-import { temporaryDirectory } from '../../support/teardown.js'
+} from '../../../src/tools/diagnostics/diagnosis/rules/remedies/client-settings.ts'
+import { MURMUR2_PARTITIONERS } from '../../../src/tools/diagnostics/diagnosis/rules/remedies/producers.ts'
+import { type RunOptions, run } from '../../support/run.ts'
+import { temporaryDirectory } from '../../support/teardown.ts'
 
 const SOURCES = 'test/compat/client-settings'
 const { SAMSA_TEST_PYTHON, SAMSA_TEST_KAFKA_PYTHON, SAMSA_TEST_FRAMEWORKS } = process.env

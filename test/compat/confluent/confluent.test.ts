@@ -1,9 +1,9 @@
 import { fileURLToPath } from 'node:url'
 import t from 'tap'
-import { bootstrapFor } from '../../support/bootstrap.js'
-import { unique } from '../../support/clients/kafkajs.js'
-import { run } from '../../support/run.js'
-import { SHORT_TIMEOUTS } from '../java-client/short-timeouts.js'
+import { bootstrapFor } from '../../support/bootstrap.ts'
+import { unique } from '../../support/clients/kafkajs.ts'
+import { run } from '../../support/run.ts'
+import { SHORT_TIMEOUTS } from '../java-client/short-timeouts.ts'
 
 const DELIBERATE_PROBLEMS = [
   /^producer-fenced/,

@@ -1,8 +1,8 @@
 import { fileURLToPath } from 'node:url'
 import t from 'tap'
-import { type FaultSpec, startBroker } from '../../../src/index.js'
-import { assertMatch } from '../../support/assert-match.js'
-import { run } from '../../support/run.js'
+import { type FaultSpec, startBroker } from '../../../src/index.ts'
+import { assertMatch } from '../../support/assert-match.ts'
+import { run } from '../../support/run.ts'
 
 const python = process.env.SAMSA_TEST_PYTHON ?? 'python3'
 const committer = fileURLToPath(new URL('./committer.py', import.meta.url))

@@ -1,9 +1,9 @@
 // This test advances the system clock, so it cannot share a process with concurrent searches.
 import t from 'tap'
-import { systemClock } from '../../../src/env/time/clock.js'
-import { explore } from '../../../src/index.js'
-import { assertMatch } from '../../support/assert-match.js'
-import { caseNamed, optionsOf } from '../../support/explore-cases.js'
+import { systemClock } from '../../../src/env/time/clock.ts'
+import { explore } from '../../../src/index.ts'
+import { assertMatch } from '../../support/assert-match.ts'
+import { caseNamed, optionsOf } from '../../support/explore-cases.ts'
 
 t.test('the wait for a disabled automatic commit does not use the budget', async (t) => {
   const budget = 600_000

@@ -1,8 +1,8 @@
 import t from 'tap'
-import { explore } from '../../../src/index.js'
-import { reportLines } from '../../../src/tools/explore/verdict/report.js'
-import { assertMatch } from '../../support/assert-match.js'
-import { caseNamed, optionsOf } from '../../support/explore-cases.js'
+import { explore } from '../../../src/index.ts'
+import { reportLines } from '../../../src/tools/explore/verdict/report.ts'
+import { assertMatch } from '../../support/assert-match.ts'
+import { caseNamed, optionsOf } from '../../support/explore-cases.ts'
 
 t.jobs = 3
 

@@ -1,8 +1,8 @@
 import { fileURLToPath } from 'node:url'
 import t from 'tap'
-import { bootstrapFor } from '../../support/bootstrap.js'
-import { unique } from '../../support/clients/kafkajs.js'
-import { run } from '../../support/run.js'
+import { bootstrapFor } from '../../support/bootstrap.ts'
+import { unique } from '../../support/clients/kafkajs.ts'
+import { run } from '../../support/run.ts'
 
 const python = process.env.SAMSA_TEST_PYTHON ?? 'python3'
 const program = fileURLToPath(new URL('./share.py', import.meta.url))

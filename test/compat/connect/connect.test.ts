@@ -1,13 +1,13 @@
 import { appendFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t from 'tap'
-import { type RunningBroker, startBroker } from '../../../src/index.js'
-import { clientOf, readAll } from '../../support/clients/kafkajs.js'
-import { freePort } from '../../support/ports.js'
-import { watchProblems } from '../../support/problems.js'
-import { type Teardown, temporaryDirectory } from '../../support/teardown.js'
-import { until } from '../../support/until.js'
-import { type Program, startProgram } from './worker.js'
+import { type RunningBroker, startBroker } from '../../../src/index.ts'
+import { clientOf, readAll } from '../../support/clients/kafkajs.ts'
+import { freePort } from '../../support/ports.ts'
+import { watchProblems } from '../../support/problems.ts'
+import { type Teardown, temporaryDirectory } from '../../support/teardown.ts'
+import { until } from '../../support/until.ts'
+import { type Program, startProgram } from './worker.ts'
 
 const TIMEOUT_MS = 120_000
 /** The source connector writes up to 2000 lines per transaction. */

@@ -1,9 +1,9 @@
 import t from 'tap'
-import { startBroker } from '../../../src/index.js'
-import { clientOf, producerOf, readAll } from '../../support/clients/kafkajs.js'
-import { watchProblems } from '../../support/problems.js'
-import { until } from '../../support/until.js'
-import { stackTraces, startProgram } from './worker.js'
+import { startBroker } from '../../../src/index.ts'
+import { clientOf, producerOf, readAll } from '../../support/clients/kafkajs.ts'
+import { watchProblems } from '../../support/problems.ts'
+import { until } from '../../support/until.ts'
+import { stackTraces, startProgram } from './worker.ts'
 
 const TIMEOUT_MS = 150_000
 const RECORDS = 1000

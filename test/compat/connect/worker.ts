@@ -2,7 +2,7 @@ import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { closeSync, openSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { type Teardown, temporaryDirectory } from '../../support/teardown.js'
+import { type Teardown, temporaryDirectory } from '../../support/teardown.ts'
 
 const HOME = process.env.SAMSA_TEST_CONNECT ?? ''
 /** JVM flags that halve the CPU time of startup. */

@@ -1,11 +1,11 @@
 // Faults that need a broker with other settings, an old protocol version or a long wait.
 import { spawn } from 'node:child_process'
 import t, { type Test } from 'tap'
-import { type RunningBroker, startBroker, startCluster } from '../../../src/index.js'
-import { buildBatch } from '../../../src/protocol/records/index.js'
-import { Fixture } from '../../support/broker-fixture.js'
-import { diagnoseLater } from '../../support/problems.js'
-import { until } from '../../support/until.js'
+import { type RunningBroker, startBroker, startCluster } from '../../../src/index.ts'
+import { buildBatch } from '../../../src/protocol/records/index.ts'
+import { Fixture } from '../../support/broker-fixture.ts'
+import { diagnoseLater } from '../../support/problems.ts'
+import { until } from '../../support/until.ts'
 
 const seed = { topics: { orders: { records: [{ value: 'a' }] } } }
 

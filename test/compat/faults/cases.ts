@@ -1,4 +1,4 @@
-import type { JournalEntry } from '../../../src/tools/diagnostics/journal-entry.js'
+import type { JournalEntry } from '../../../src/tools/diagnostics/journal-entry.ts'
 
 /** Derives a topic, group and client name from a test title. */
 export const nameOf = (title: string): string => title.replaceAll(/\W+/g, '-')

@@ -1,5 +1,5 @@
-import type { ApiName } from '../../../src/protocol/api-keys.js'
-import type { ErrorName } from '../../../src/protocol/errors.js'
+import type { ApiName } from '../../../src/protocol/api-keys.ts'
+import type { ErrorName } from '../../../src/protocol/errors.ts'
 
 /** An injected error and the resulting exception class, or null if the client recovers. */
 type Outcome = readonly [ErrorName, string | null]

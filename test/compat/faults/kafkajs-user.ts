@@ -6,9 +6,9 @@ import {
   logLevel,
   type Producer,
 } from 'kafkajs'
-import type { RunningBroker } from '../../../src/index.js'
-import { producerOf } from '../../support/clients/kafkajs.js'
-import { until } from '../../support/until.js'
+import type { RunningBroker } from '../../../src/index.ts'
+import { producerOf } from '../../support/clients/kafkajs.ts'
+import { until } from '../../support/until.ts'
 
 /** A kafkajs instrumentation event for a request. */
 export interface RequestEvent {
@@ -49,12 +49,12 @@ export class KafkajsUser {
   /** Errors that crashed the consumer. kafkajs restarts it after most. */
   readonly crashes: string[] = []
   readonly #kafka: Kafka
+  private readonly broker: RunningBroker
+  readonly name: string
 
-  constructor(
-    private readonly broker: RunningBroker,
-    readonly name: string,
-    requestTimeout?: number,
-  ) {
+  constructor(broker: RunningBroker, name: string, requestTimeout?: number) {
+    this.broker = broker
+    this.name = name
     this.#kafka = new Kafka({
       ...broker.clients.kafkajs(name),
       logLevel: logLevel.DEBUG,

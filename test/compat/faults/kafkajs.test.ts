@@ -1,14 +1,14 @@
 import { createRequire } from 'node:module'
 import t, { type Test } from 'tap'
-import { startBroker } from '../../../src/index.js'
-import { ApiKey, type ApiName } from '../../../src/protocol/api-keys.js'
-import { ErrorCode, type ErrorName } from '../../../src/protocol/errors.js'
-import type { JournalEntry } from '../../../src/tools/diagnostics/journal-entry.js'
-import type { Fault } from '../../../src/tools/embedded/faults/faults.js'
-import { until } from '../../support/until.js'
-import { isSuccessful, nameOf, runConcurrently } from './cases.js'
-import { CONSUMER, type Expected, type Outcome, PRODUCER } from './kafkajs-expected.js'
-import { errorName, INPUT, KafkajsUser } from './kafkajs-user.js'
+import { startBroker } from '../../../src/index.ts'
+import { ApiKey, type ApiName } from '../../../src/protocol/api-keys.ts'
+import { ErrorCode, type ErrorName } from '../../../src/protocol/errors.ts'
+import type { JournalEntry } from '../../../src/tools/diagnostics/journal-entry.ts'
+import type { Fault } from '../../../src/tools/embedded/faults/faults.ts'
+import { until } from '../../support/until.ts'
+import { isSuccessful, nameOf, runConcurrently } from './cases.ts'
+import { CONSUMER, type Expected, type Outcome, PRODUCER } from './kafkajs-expected.ts'
+import { errorName, INPUT, KafkajsUser } from './kafkajs-user.ts'
 
 const require = createRequire(import.meta.url)
 const { createErrorFromCode } = require('kafkajs/src/protocol/error') as {

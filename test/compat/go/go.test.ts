@@ -1,9 +1,9 @@
 import { join } from 'node:path'
 import t from 'tap'
-import { bootstrapFor } from '../../support/bootstrap.js'
-import { unique } from '../../support/clients/kafkajs.js'
-import { run } from '../../support/run.js'
-import { temporaryDirectory } from '../../support/teardown.js'
+import { bootstrapFor } from '../../support/bootstrap.ts'
+import { unique } from '../../support/clients/kafkajs.ts'
+import { run } from '../../support/run.ts'
+import { temporaryDirectory } from '../../support/teardown.ts'
 
 // Compilation can take minutes on a busy machine.
 const BUILD_TIMEOUT_MS = 300_000

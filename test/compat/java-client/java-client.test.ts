@@ -1,11 +1,11 @@
 import t from 'tap'
-import { bootstrapFor } from '../../support/bootstrap.js'
-import { compileJava, kill, Scenarios, startJava } from '../../support/clients/java.js'
-import { unique } from '../../support/clients/kafkajs.js'
-import { temporaryDirectory } from '../../support/teardown.js'
-import { until } from '../../support/until.js'
-import { EXPECTED } from './expected.js'
-import { SHORT_TIMEOUTS } from './short-timeouts.js'
+import { bootstrapFor } from '../../support/bootstrap.ts'
+import { compileJava, kill, Scenarios, startJava } from '../../support/clients/java.ts'
+import { unique } from '../../support/clients/kafkajs.ts'
+import { temporaryDirectory } from '../../support/teardown.ts'
+import { until } from '../../support/until.ts'
+import { EXPECTED } from './expected.ts'
+import { SHORT_TIMEOUTS } from './short-timeouts.ts'
 
 const DELIBERATE_PROBLEMS = [
   /^producer-fenced/,

@@ -1,8 +1,8 @@
 import { join } from 'node:path'
 import t from 'tap'
-import { bootstrapFor } from '../../support/bootstrap.js'
-import { clientOf, topicOf, unique } from '../../support/clients/kafkajs.js'
-import { run } from '../../support/run.js'
+import { bootstrapFor } from '../../support/bootstrap.ts'
+import { clientOf, topicOf, unique } from '../../support/clients/kafkajs.ts'
+import { run } from '../../support/run.ts'
 
 const COUNT = 500
 const SOURCE = 'test/compat/java-legacy/LegacyClient.java'

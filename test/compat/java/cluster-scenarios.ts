@@ -1,11 +1,11 @@
 import { mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { runTool, type Tool } from '../../support/apache-kafka/apache-kafka.js'
-import { until } from '../../support/until.js'
-import { maskLogDirs } from './masks.js'
-import { quorumScenarios } from './quorum-scenarios.js'
-import type { Session } from './session.js'
+import { runTool, type Tool } from '../../support/apache-kafka/apache-kafka.ts'
+import { until } from '../../support/until.ts'
+import { maskLogDirs } from './masks.ts'
+import { quorumScenarios } from './quorum-scenarios.ts'
+import type { Session } from './session.ts'
 
 /** Options of the cluster that the tools run against. */
 export const CLUSTER_OPTIONS = {

@@ -1,10 +1,10 @@
 import t from 'tap'
-import { installApacheKafka } from '../../support/apache-kafka/apache-kafka.js'
-import { NodeProcesses } from '../../support/node-processes.js'
-import { temporaryDirectory } from '../../support/teardown.js'
-import { CLUSTER_OPTIONS, clusterScenarios } from './cluster-scenarios.js'
-import { readGolden } from './golden.js'
-import { Session } from './session.js'
+import { installApacheKafka } from '../../support/apache-kafka/apache-kafka.ts'
+import { NodeProcesses } from '../../support/node-processes.ts'
+import { temporaryDirectory } from '../../support/teardown.ts'
+import { CLUSTER_OPTIONS, clusterScenarios } from './cluster-scenarios.ts'
+import { readGolden } from './golden.ts'
+import { Session } from './session.ts'
 
 t.before(() => installApacheKafka())
 

@@ -1,8 +1,8 @@
 import t from 'tap'
-import { startBroker } from '../../../src/index.js'
-import { runTool, startApacheKafka } from '../../support/apache-kafka/apache-kafka.js'
-import { dumpDataDirectory } from '../../support/apache-kafka/dump-log.js'
-import { temporaryDirectory } from '../../support/teardown.js'
+import { startBroker } from '../../../src/index.ts'
+import { runTool, startApacheKafka } from '../../support/apache-kafka/apache-kafka.ts'
+import { dumpDataDirectory } from '../../support/apache-kafka/dump-log.ts'
+import { temporaryDirectory } from '../../support/teardown.ts'
 
 const HEAP = '384m'
 const TOPIC = 'handed-over'

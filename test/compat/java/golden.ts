@@ -1,6 +1,6 @@
 import { readFile, writeFile } from 'node:fs/promises'
 import { fileURLToPath } from 'node:url'
-import type { Step } from './session.js'
+import type { Step } from './session.ts'
 
 function fileOf(scenario: string): string {
   return fileURLToPath(new URL(`./golden/${scenario}.golden.json`, import.meta.url))

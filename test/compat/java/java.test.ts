@@ -2,12 +2,12 @@ import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import t from 'tap'
-import { installApacheKafka } from '../../support/apache-kafka/apache-kafka.js'
-import { startWithKafkaDefaults } from '../../support/kafka-defaults.js'
-import { watchProblems } from '../../support/problems.js'
-import { readGolden } from './golden.js'
-import { scenarios } from './scenarios.js'
-import { Session } from './session.js'
+import { installApacheKafka } from '../../support/apache-kafka/apache-kafka.ts'
+import { startWithKafkaDefaults } from '../../support/kafka-defaults.ts'
+import { watchProblems } from '../../support/problems.ts'
+import { readGolden } from './golden.ts'
+import { scenarios } from './scenarios.ts'
+import { Session } from './session.ts'
 
 t.before(() => installApacheKafka())
 

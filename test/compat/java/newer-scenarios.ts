@@ -1,6 +1,6 @@
 import { join } from 'node:path'
-import { whileReading, write } from './reading.js'
-import type { Session, ToolOptions } from './session.js'
+import { whileReading, write } from './reading.ts'
+import type { Session, ToolOptions } from './session.ts'
 
 const CONSUMER = ['--consumer-property', 'group.protocol=consumer']
 

@@ -1,8 +1,8 @@
 import { mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { maskLogDirs } from './masks.js'
-import type { Session } from './session.js'
+import { maskLogDirs } from './masks.ts'
+import type { Session } from './session.ts'
 
 const CONTROLLERS = '--bootstrap-controller'
 

@@ -1,4 +1,4 @@
-import type { Session } from './session.js'
+import type { Session } from './session.ts'
 
 const RATES = 'producer_byte_rate=1024,consumer_byte_rate=2048,request_percentage=12.5'
 

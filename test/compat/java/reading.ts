@@ -1,7 +1,7 @@
 import { once } from 'node:events'
-import { spawnTool, type Tool } from '../../support/apache-kafka/apache-kafka.js'
-import { until } from '../../support/until.js'
-import type { Session } from './session.js'
+import { spawnTool, type Tool } from '../../support/apache-kafka/apache-kafka.ts'
+import { until } from '../../support/until.ts'
+import type { Session } from './session.ts'
 
 export const RECORDS = 20
 

@@ -12,12 +12,12 @@ import {
   installApacheKafka,
   RELEASES,
   startApacheKafka,
-} from '../../support/apache-kafka/apache-kafka.js'
-import { NODES, NodeProcesses } from '../../support/node-processes.js'
-import { CLUSTER_OPTIONS, clusterScenarios } from './cluster-scenarios.js'
-import { writeGolden } from './golden.js'
-import { scenarios } from './scenarios.js'
-import { Session, type Subject } from './session.js'
+} from '../../support/apache-kafka/apache-kafka.ts'
+import { NODES, NodeProcesses } from '../../support/node-processes.ts'
+import { CLUSTER_OPTIONS, clusterScenarios } from './cluster-scenarios.ts'
+import { writeGolden } from './golden.ts'
+import { scenarios } from './scenarios.ts'
+import { Session, type Subject } from './session.ts'
 
 type Scenarios = Readonly<Record<string, (s: Session) => Promise<void>>>
 type Start = (directory: string, started: ApacheKafka[]) => Promise<Omit<Subject, 'stop'>>

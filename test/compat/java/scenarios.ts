@@ -1,12 +1,12 @@
 import { mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { consumerGroup, transactions } from './newer-scenarios.js'
-import { quotas } from './quota-scenarios.js'
-import type { Session, ToolOptions } from './session.js'
-import { shareConsumers, shareGroups } from './share-scenarios.js'
-import { streamsGroup, streamsReset } from './streams-scenarios.js'
-import { clientMetrics, scramUsers } from './user-scenarios.js'
+import { consumerGroup, transactions } from './newer-scenarios.ts'
+import { quotas } from './quota-scenarios.ts'
+import type { Session, ToolOptions } from './session.ts'
+import { shareConsumers, shareGroups } from './share-scenarios.ts'
+import { streamsGroup, streamsReset } from './streams-scenarios.ts'
+import { clientMetrics, scramUsers } from './user-scenarios.ts'
 
 const line = (values: readonly string[]): string => `${values.join('\n')}\n`
 const numbered = (count: number, from = 0): string[] =>

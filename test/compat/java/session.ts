@@ -1,6 +1,6 @@
 import { tmpdir } from 'node:os'
-import { runTool, type Tool, type ToolResult } from '../../support/apache-kafka/apache-kafka.js'
-import { runToolInSharedJvm } from '../../support/apache-kafka/shared-jvm.js'
+import { runTool, type Tool, type ToolResult } from '../../support/apache-kafka/apache-kafka.ts'
+import { runToolInSharedJvm } from '../../support/apache-kafka/shared-jvm.ts'
 
 /** The result of a tool run, with variable parts masked. */
 export interface Step {
@@ -41,8 +41,11 @@ const NOISE = [/^\[.*\] (INFO|WARN|ERROR) /, /^\s+at [\w.$/]+\(/, /^\s+\.\.\. \d
 /** Runs tools against one broker in sequence and records their output. */
 export class Session {
   readonly steps: Step[] = []
+  readonly subject: Subject
 
-  constructor(readonly subject: Subject) {}
+  constructor(subject: Subject) {
+    this.subject = subject
+  }
 
   /** Runs a tool with `--bootstrap-server` and returns its unmasked output. */
   async run(tool: Tool, args: readonly string[], options: ToolOptions = {}): Promise<ToolResult> {

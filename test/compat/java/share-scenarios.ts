@@ -1,5 +1,5 @@
-import { RECORDS, whileReading, write } from './reading.js'
-import type { Session } from './session.js'
+import { RECORDS, whileReading, write } from './reading.ts'
+import type { Session } from './session.ts'
 
 const GROUP = ['--entity-type', 'groups', '--entity-name', 'g']
 

@@ -1,12 +1,12 @@
-import { ApiKey } from '../../../src/protocol/api-keys.js'
-import { createTopic, prepareGroups } from '../../support/requests/fixtures.js'
-import { Session as RequestSession } from '../../support/requests/session.js'
+import { ApiKey } from '../../../src/protocol/api-keys.ts'
+import { createTopic, prepareGroups } from '../../support/requests/fixtures.ts'
+import { Session as RequestSession } from '../../support/requests/session.ts'
 import {
   internalTopic,
   StreamsMember,
   subtopology,
-} from '../../support/requests/streams-requests.js'
-import type { Session } from './session.js'
+} from '../../support/requests/streams-requests.ts'
+import type { Session } from './session.ts'
 
 const GROUP = 'app'
 const HEARTBEAT_INTERVAL_MS = 3000

@@ -1,4 +1,4 @@
-import type { Session } from './session.js'
+import type { Session } from './session.ts'
 
 /** Manages SCRAM credentials, including invalid ones. */
 export async function scramUsers(s: Session): Promise<void> {

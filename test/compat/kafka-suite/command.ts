@@ -1,6 +1,6 @@
 // The command line of `npm run kafka-suite`. README.md describes the options.
 import { parseArgs } from 'node:util'
-import { BROKERS, discoverMethods } from './jvm.js'
+import { BROKERS, discoverMethods } from './jvm.ts'
 import {
   isCandidate,
   isPass,
@@ -10,8 +10,8 @@ import {
   readResults,
   reasonFor,
   writeResults,
-} from './results.js'
-import { DEFAULT_OPTIONS, productCommit, runSuite, type SuiteOptions } from './suite.js'
+} from './results.ts'
+import { DEFAULT_OPTIONS, productCommit, runSuite, type SuiteOptions } from './suite.ts'
 
 const { values: flags, positionals } = parseArgs({
   options: {

@@ -15,8 +15,8 @@ import { tmpdir } from 'node:os'
 import { delimiter, join, resolve } from 'node:path'
 import { createInterface } from 'node:readline'
 import { fileURLToPath } from 'node:url'
-import { MAIN } from '../../support/samsa-command.js'
-import { readLines, SUITE } from './results.js'
+import { MAIN } from '../../support/samsa-command.ts'
+import { readLines, SUITE } from './results.ts'
 
 /** `shared` runs all samsa nodes in one process, `processes` each in its own, and `kafka` Apache Kafka. */
 export const BROKERS = ['shared', 'processes', 'kafka'] as const

@@ -4,10 +4,10 @@
 import { once } from 'node:events'
 import { type AddressInfo, createServer, type Socket } from 'node:net'
 import { createInterface } from 'node:readline'
-import { parseCommandLine } from '../../../src/tools/cli/program.js'
-import { OwnRecord } from '../../../src/tools/cli/start/own-record.js'
-import { startNodes } from '../../../src/tools/cli/start/start-nodes.js'
-import { createLogger } from '../../../src/tools/cli/terminal/log.js'
+import { parseCommandLine } from '../../../src/tools/cli/program.ts'
+import { OwnRecord } from '../../../src/tools/cli/start/own-record.ts'
+import { startNodes } from '../../../src/tools/cli/start/start-nodes.ts'
+import { createLogger } from '../../../src/tools/cli/terminal/log.ts'
 
 async function runNode(socket: Socket): Promise<void> {
   const input = createInterface(socket)

@@ -1,6 +1,6 @@
 import t from 'tap'
-import { isPass, readLines, SUITE } from './results.js'
-import { DEFAULT_OPTIONS, runSuite } from './suite.js'
+import { isPass, readLines, SUITE } from './results.ts'
+import { DEFAULT_OPTIONS, runSuite } from './suite.ts'
 
 // The sample uses no fixed ports, so it needs no network namespace and no privileges.
 const options = { ...DEFAULT_OPTIONS, maxParameterSets: 2, isolated: false }

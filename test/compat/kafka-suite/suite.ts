@@ -1,8 +1,8 @@
 import { execFileSync } from 'node:child_process'
 import { appendFileSync, mkdirSync } from 'node:fs'
 import { join, resolve } from 'node:path'
-import { type JvmOptions, type Report, runJvm } from './jvm.js'
-import { isUnexplained, type Result } from './results.js'
+import { type JvmOptions, type Report, runJvm } from './jvm.ts'
+import { isUnexplained, type Result } from './results.ts'
 
 export interface SuiteOptions extends JvmOptions {
   /** The number of times that a failure without a known reason is retried. */

@@ -1,9 +1,9 @@
 import { existsSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import t from 'tap'
-import { CACHE, discoverMethods } from './jvm.js'
-import { isCandidate, isUnexplained, type Result, readResults, writeResults } from './results.js'
-import { DEFAULT_OPTIONS, productCommit, runSuite } from './suite.js'
+import { CACHE, discoverMethods } from './jvm.ts'
+import { isCandidate, isUnexplained, type Result, readResults, writeResults } from './results.ts'
+import { DEFAULT_OPTIONS, productCommit, runSuite } from './suite.ts'
 
 t.test("each of Apache Kafka's integration tests passes or has a known reason", async (t) => {
   const methods = discoverMethods()

@@ -1,7 +1,7 @@
 import t, { type Test } from 'tap'
-import { startCluster } from '../../../src/index.js'
-import { clientOf, safeDisconnect, unique } from '../../support/clients/kafkajs.js'
-import { until } from '../../support/until.js'
+import { startCluster } from '../../../src/index.ts'
+import { clientOf, safeDisconnect, unique } from '../../support/clients/kafkajs.ts'
+import { until } from '../../support/until.ts'
 
 const GROUP = 'group'
 

@@ -1,7 +1,7 @@
 // Checks Kafka's replication guarantees on one shared cluster.
 import type { Kafka, Message } from 'kafkajs'
 import t from 'tap'
-import { startCluster } from '../../../src/index.js'
+import { startCluster } from '../../../src/index.ts'
 import {
   clientOf,
   errorOf,
@@ -9,7 +9,7 @@ import {
   readAll,
   topicOf,
   unique,
-} from '../../support/clients/kafkajs.js'
+} from '../../support/clients/kafkajs.ts'
 
 const ALL = -1
 const LEADER = 1

@@ -1,7 +1,7 @@
 import type { Consumer, ConsumerConfig, ConsumerGroupJoinEvent } from 'kafkajs'
 import t from 'tap'
-import { assertMatch } from '../../support/assert-match.js'
-import { bootstrapFor } from '../../support/bootstrap.js'
+import { assertMatch } from '../../support/assert-match.ts'
+import { bootstrapFor } from '../../support/bootstrap.ts'
 import {
   clientOf,
   errorOf,
@@ -9,8 +9,8 @@ import {
   readAll,
   topicOf,
   unique,
-} from '../../support/clients/kafkajs.js'
-import { until } from '../../support/until.js'
+} from '../../support/clients/kafkajs.ts'
+import { until } from '../../support/until.ts'
 
 const DELIBERATE_PROBLEMS = [/^missing-topic/, /^session-expired:group:silent/]
 const kafka = clientOf(await bootstrapFor(t, {}, DELIBERATE_PROBLEMS))

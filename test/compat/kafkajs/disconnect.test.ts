@@ -1,5 +1,5 @@
 import t from 'tap'
-import { run } from '../../support/run.js'
+import { run } from '../../support/run.ts'
 
 const moduleUrl = (path: string) => JSON.stringify(new URL(path, import.meta.url))
 

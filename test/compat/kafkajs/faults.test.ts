@@ -1,12 +1,12 @@
 import { createRequire } from 'node:module'
 import t from 'tap'
-import { ApiKey, type ApiName } from '../../../src/protocol/api-keys.js'
-import { apis } from '../../../src/protocol/apis.js'
-import { ResponseHeader, responseHeaderVersion } from '../../../src/protocol/codec/headers.js'
-import { decode, includes } from '../../../src/protocol/codec/index.js'
-import type { ErrorName } from '../../../src/protocol/errors.js'
-import { Fixture } from '../../support/broker-fixture.js'
-import { sampleMessage } from '../../support/harness/faults/sample-message.js'
+import { ApiKey, type ApiName } from '../../../src/protocol/api-keys.ts'
+import { apis } from '../../../src/protocol/apis.ts'
+import { ResponseHeader, responseHeaderVersion } from '../../../src/protocol/codec/headers.ts'
+import { decode, includes } from '../../../src/protocol/codec/index.ts'
+import type { ErrorName } from '../../../src/protocol/errors.ts'
+import { Fixture } from '../../support/broker-fixture.ts'
+import { sampleMessage } from '../../support/harness/faults/sample-message.ts'
 
 /** How kafkajs reads one version of a response. */
 interface KafkajsResponse {

@@ -2,9 +2,9 @@
 
 import { Kafka, logLevel } from 'kafkajs'
 import t from 'tap'
-import { type RunningBrokers, startBroker, startCluster } from '../../../src/index.js'
-import { producerOf } from '../../support/clients/kafkajs.js'
-import { until } from '../../support/until.js'
+import { type RunningBrokers, startBroker, startCluster } from '../../../src/index.ts'
+import { producerOf } from '../../support/clients/kafkajs.ts'
+import { until } from '../../support/until.ts'
 
 const seed = { topics: { orders: { partitions: 3 } } }
 const NOT_REPEATED = /Rejected writes that were not repeated:\n.*client shop.*`orders-0`/

@@ -1,8 +1,8 @@
 import kafkajs from 'kafkajs'
 import t, { type Test } from 'tap'
-import { startBroker } from '../../../src/index.js'
-import { runCommand } from '../../../src/tools/cli/run.js'
-import { assertMatch } from '../../support/assert-match.js'
+import { startBroker } from '../../../src/index.ts'
+import { runCommand } from '../../../src/tools/cli/run.ts'
+import { assertMatch } from '../../support/assert-match.ts'
 
 const MEBIBYTE = 1024 * 1024
 

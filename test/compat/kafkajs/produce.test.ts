@@ -1,7 +1,7 @@
 import { CompressionTypes } from 'kafkajs'
 import t from 'tap'
-import { assertMatch } from '../../support/assert-match.js'
-import { bootstrapFor } from '../../support/bootstrap.js'
+import { assertMatch } from '../../support/assert-match.ts'
+import { bootstrapFor } from '../../support/bootstrap.ts'
 import {
   clientOf,
   errorOf,
@@ -9,7 +9,7 @@ import {
   readAll,
   topicOf,
   unique,
-} from '../../support/clients/kafkajs.js'
+} from '../../support/clients/kafkajs.ts'
 
 const DELIBERATE_PROBLEMS = [
   /^invalid-topic/,

@@ -1,9 +1,9 @@
 import type { Consumer } from 'kafkajs'
 import t from 'tap'
-import { bootstrapFor } from '../../support/bootstrap.js'
-import { clientOf, errorOf, producerOf, topicOf, unique } from '../../support/clients/kafkajs.js'
-import type { Teardown } from '../../support/teardown.js'
-import { until } from '../../support/until.js'
+import { bootstrapFor } from '../../support/bootstrap.ts'
+import { clientOf, errorOf, producerOf, topicOf, unique } from '../../support/clients/kafkajs.ts'
+import type { Teardown } from '../../support/teardown.ts'
+import { until } from '../../support/until.ts'
 
 const DELIBERATE_PROBLEMS = [/^producer-fenced/]
 const kafka = clientOf(await bootstrapFor(t, {}, DELIBERATE_PROBLEMS))

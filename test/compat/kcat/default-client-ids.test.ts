@@ -2,13 +2,13 @@
 import { spawn } from 'node:child_process'
 import { Kafka, logLevel } from 'kafkajs'
 import t, { type Test } from 'tap'
-import { silentLogger } from '../../../src/env/logger.js'
-import { startBroker } from '../../../src/index.js'
-import type { ClientsOverview } from '../../../src/tools/console/clients/clients.js'
-import { anchorOf, type DiagramState } from '../../../src/tools/console/diagram/model.js'
-import type { DiagnosedGroup } from '../../../src/tools/console/groups/routes.js'
-import { kill } from '../../support/clients/java.js'
-import { until } from '../../support/until.js'
+import { silentLogger } from '../../../src/env/logger.ts'
+import { startBroker } from '../../../src/index.ts'
+import type { ClientsOverview } from '../../../src/tools/console/clients/clients.ts'
+import { anchorOf, type DiagramState } from '../../../src/tools/console/diagram/model.ts'
+import type { DiagnosedGroup } from '../../../src/tools/console/groups/routes.ts'
+import { kill } from '../../support/clients/java.ts'
+import { until } from '../../support/until.ts'
 
 const PATIENT = { timeoutMs: 20_000 }
 const records = (count: number) => Array.from({ length: count }, () => ({ value: 'order' }))

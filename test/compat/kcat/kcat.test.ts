@@ -1,8 +1,8 @@
 import t from 'tap'
-import { assertMatch, containing } from '../../support/assert-match.js'
-import { bootstrapFor } from '../../support/bootstrap.js'
-import { clientOf, topicOf, unique } from '../../support/clients/kafkajs.js'
-import { type RunOptions, run } from '../../support/run.js'
+import { assertMatch, containing } from '../../support/assert-match.ts'
+import { bootstrapFor } from '../../support/bootstrap.ts'
+import { clientOf, topicOf, unique } from '../../support/clients/kafkajs.ts'
+import { type RunOptions, run } from '../../support/run.ts'
 
 const DELIBERATE_PROBLEMS = [/^record-too-large/]
 const bootstrap = await bootstrapFor(t, {}, DELIBERATE_PROBLEMS)

@@ -1,8 +1,8 @@
 import t from 'tap'
-import { startBroker } from '../../../src/index.js'
-import { bootstrapFor } from '../../support/bootstrap.js'
-import { clientOf, topicOf, unique } from '../../support/clients/kafkajs.js'
-import { run } from '../../support/run.js'
+import { startBroker } from '../../../src/index.ts'
+import { bootstrapFor } from '../../support/bootstrap.ts'
+import { clientOf, topicOf, unique } from '../../support/clients/kafkajs.ts'
+import { run } from '../../support/run.ts'
 
 const bootstrap = await bootstrapFor(t, { 'samsa.legacy.api.versions.enable': 'true' })
 const kafka = clientOf(bootstrap)

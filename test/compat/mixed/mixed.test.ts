@@ -1,13 +1,13 @@
 import { join } from 'node:path'
 import t from 'tap'
-import { bootstrapFor } from '../../support/bootstrap.js'
-import { Member, type MemberCommand } from '../../support/clients/group-member.js'
-import { compileJava, javaCommand } from '../../support/clients/java.js'
-import { clientOf, producerOf, topicOf } from '../../support/clients/kafkajs.js'
-import { run } from '../../support/run.js'
-import { temporaryDirectory } from '../../support/teardown.js'
-import { until } from '../../support/until.js'
-import { SHORT_TIMEOUTS } from '../java-client/short-timeouts.js'
+import { bootstrapFor } from '../../support/bootstrap.ts'
+import { Member, type MemberCommand } from '../../support/clients/group-member.ts'
+import { compileJava, javaCommand } from '../../support/clients/java.ts'
+import { clientOf, producerOf, topicOf } from '../../support/clients/kafkajs.ts'
+import { run } from '../../support/run.ts'
+import { temporaryDirectory } from '../../support/teardown.ts'
+import { until } from '../../support/until.ts'
+import { SHORT_TIMEOUTS } from '../java-client/short-timeouts.ts'
 
 const BUILD_TIMEOUT_MS = 300_000
 const SETTLE_TIMEOUT_MS = 60_000
@@ -29,12 +29,15 @@ class Group {
   readonly members: Member[] = []
   readonly allMembers: Member[] = []
   #written = 0
+  readonly topic: string
+  readonly partitions: number
+  readonly name
 
-  constructor(
-    readonly topic: string,
-    readonly partitions: number,
-    readonly name = `${topic}-group`,
-  ) {}
+  constructor(topic: string, partitions: number, name = `${topic}-group`) {
+    this.topic = topic
+    this.partitions = partitions
+    this.name = name
+  }
 
   join(name: string, kind: MemberCommand): Member {
     const member = new Member(t, name, kind)

@@ -4,23 +4,23 @@ import { spawn } from 'node:child_process'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t from 'tap'
-import { type NeededResource, startBroker } from '../../../src/index.js'
-import { aclCode } from '../../../src/security/acl/acl-codes.js'
-import { createAcls } from '../../../src/tools/admin/access.js'
-import { shellQuote } from '../../../src/util/shell-quote.js'
+import { type NeededResource, startBroker } from '../../../src/index.ts'
+import { aclCode } from '../../../src/security/acl/acl-codes.ts'
+import { createAcls } from '../../../src/tools/admin/access.ts'
+import { shellQuote } from '../../../src/util/shell-quote.ts'
 import {
   java,
   shortLivedJvmFlags,
   startApacheKafka,
   tools,
-} from '../../support/apache-kafka/apache-kafka.js'
-import { kafkaAt } from '../../support/client/kafka-fixture.js'
-import { compileJava, javaCommand, kill } from '../../support/clients/java.js'
-import { freePorts } from '../../support/ports.js'
-import { run } from '../../support/run.js'
-import { MAIN } from '../../support/samsa-command.js'
-import { temporaryDirectory } from '../../support/teardown.js'
-import { until } from '../../support/until.js'
+} from '../../support/apache-kafka/apache-kafka.ts'
+import { kafkaAt } from '../../support/client/kafka-fixture.ts'
+import { compileJava, javaCommand, kill } from '../../support/clients/java.ts'
+import { freePorts } from '../../support/ports.ts'
+import { run } from '../../support/run.ts'
+import { MAIN } from '../../support/samsa-command.ts'
+import { temporaryDirectory } from '../../support/teardown.ts'
+import { until } from '../../support/until.ts'
 
 const FOLDER = 'test/compat/needed-acls'
 const RUN_MS = 180_000

@@ -1,7 +1,7 @@
 import t from 'tap'
-import { bootstrapFor } from '../../support/bootstrap.js'
-import { unique } from '../../support/clients/kafkajs.js'
-import { run } from '../../support/run.js'
+import { bootstrapFor } from '../../support/bootstrap.ts'
+import { unique } from '../../support/clients/kafkajs.ts'
+import { run } from '../../support/run.ts'
 
 // The client has packages of its own, so it runs as a process.
 const scenarios = 'test/compat/platformatic/scenarios.mjs'

@@ -2,8 +2,8 @@ import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { Kafka } from 'kafkajs'
 import t from 'tap'
-import { startBroker } from '../../../src/index.js'
-import { until } from '../../support/until.js'
+import { startBroker } from '../../../src/index.ts'
+import { until } from '../../support/until.ts'
 
 t.test(
   'the first message is not lost, and a reset hides the messages of earlier tests',

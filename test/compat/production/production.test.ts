@@ -1,10 +1,10 @@
 import { join, resolve } from 'node:path'
 import t from 'tap'
-import { startBroker } from '../../../src/index.js'
-import { startApacheKafka } from '../../support/apache-kafka/apache-kafka.js'
-import { clientOf, producerOf } from '../../support/clients/kafkajs.js'
-import { freePorts } from '../../support/ports.js'
-import { run } from '../../support/run.js'
+import { startBroker } from '../../../src/index.ts'
+import { startApacheKafka } from '../../support/apache-kafka/apache-kafka.ts'
+import { clientOf, producerOf } from '../../support/clients/kafkajs.ts'
+import { freePorts } from '../../support/ports.ts'
+import { run } from '../../support/run.ts'
 
 const { SAMSA_TEST_FAUST = 'python3', SAMSA_TEST_REGISTRY_PYTHON = 'python3' } = process.env
 const HERE = resolve('test/compat/production')

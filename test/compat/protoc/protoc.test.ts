@@ -3,11 +3,11 @@ import { fileURLToPath } from 'node:url'
 import { fromBinary, toBinary } from '@bufbuild/protobuf'
 import { FileDescriptorProtoSchema, FileDescriptorSetSchema } from '@bufbuild/protobuf/wkt'
 import t from 'tap'
-import { seededRandom } from '../../../src/env/random.js'
-import { protobuf } from '../../../src/tools/schema-registry/protobuf/index.js'
-import { decorate, randomModel, textOf } from '../../support/schema-registry/protobuf/model.js'
-import { accepted, refused } from '../../support/schema-registry/protobuf/texts.js'
-import { ciOrSoak } from '../../support/soak.js'
+import { seededRandom } from '../../../src/env/random.ts'
+import { protobuf } from '../../../src/tools/schema-registry/protobuf/index.ts'
+import { decorate, randomModel, textOf } from '../../support/schema-registry/protobuf/model.ts'
+import { accepted, refused } from '../../support/schema-registry/protobuf/texts.ts'
+import { ciOrSoak } from '../../support/soak.ts'
 
 const RANDOM_SCHEMAS = ciOrSoak(200, 1_000)
 

@@ -1,9 +1,9 @@
 // Records of random Avro schemas are read with randomly edited schemas, by samsa and by fastavro.
 import t from 'tap'
-import { inlineExecutor } from '../../../src/env/threads/executor.js'
-import { Formats } from '../../../src/tools/schema-registry/formats.js'
-import { fileWriter } from '../../support/schema-registry/schema-commands.js'
-import { runScript, SEEDS } from './reference.js'
+import { inlineExecutor } from '../../../src/env/threads/executor.ts'
+import { Formats } from '../../../src/tools/schema-registry/formats.ts'
+import { fileWriter } from '../../support/schema-registry/schema-commands.ts'
+import { runScript, SEEDS } from './reference.ts'
 
 interface Pair {
   seed: number

@@ -3,10 +3,10 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t from 'tap'
-import { compileGenerator } from '../../../src/tools/record-io/generate/generator.js'
-import { valueJob } from '../../../src/tools/schema-registry/decoding/value-job.js'
-import { temporaryDirectory } from '../../support/teardown.js'
-import { type Case, reference, SEEDS } from './reference.js'
+import { compileGenerator } from '../../../src/tools/record-io/generate/generator.ts'
+import { valueJob } from '../../../src/tools/schema-registry/decoding/value-job.ts'
+import { temporaryDirectory } from '../../support/teardown.ts'
+import { type Case, reference, SEEDS } from './reference.ts'
 
 const RECORDS_PER_SCHEMA = 10
 

@@ -3,12 +3,12 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t, { type Test } from 'tap'
-import { type RunningBroker, startBroker } from '../../../src/index.js'
-import { runCommand } from '../../../src/tools/cli/run.js'
-import { framed } from '../../../src/tools/schema-registry/decoding/framing.js'
-import { type JsonObject, parseJson, printJson } from '../../../src/util/json.js'
-import { temporaryDirectory } from '../../support/teardown.js'
-import { type Case, reference, SEEDS } from './reference.js'
+import { type RunningBroker, startBroker } from '../../../src/index.ts'
+import { runCommand } from '../../../src/tools/cli/run.ts'
+import { framed } from '../../../src/tools/schema-registry/decoding/framing.ts'
+import { type JsonObject, parseJson, printJson } from '../../../src/util/json.ts'
+import { temporaryDirectory } from '../../support/teardown.ts'
+import { type Case, reference, SEEDS } from './reference.ts'
 
 const directory = temporaryDirectory(t)
 

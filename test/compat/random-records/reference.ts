@@ -1,6 +1,6 @@
 import { execFile } from 'node:child_process'
 import { promisify } from 'node:util'
-import { ciOrSoak } from '../../support/soak.js'
+import { ciOrSoak } from '../../support/soak.ts'
 
 /** Payloads are in hex. A mutated one has one random byte, and may be invalid. */
 export interface Case {

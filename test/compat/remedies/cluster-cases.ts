@@ -1,6 +1,6 @@
-import { type RunningCluster, startCluster } from '../../../src/index.js'
-import { freePort } from '../../support/ports.js'
-import type { Cases, Stage } from './stage.js'
+import { type RunningCluster, startCluster } from '../../../src/index.ts'
+import { freePort } from '../../support/ports.ts'
+import type { Cases, Stage } from './stage.ts'
 
 async function cluster(stage: Stage, replicas: number, minIsr = 1): Promise<RunningCluster> {
   const running = await startCluster({ controlPort: 0 })

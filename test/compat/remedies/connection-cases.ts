@@ -1,12 +1,12 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { KafkaConfig } from 'kafkajs'
-import { ApiKey } from '../../../src/protocol/api-keys.js'
-import { freePort } from '../../support/ports.js'
-import { Samsa } from '../../support/samsa-command.js'
-import { temporaryDirectory } from '../../support/teardown.js'
-import { WireClient } from '../../support/wire-client.js'
-import { type Case, type Cases, ODD_NAME, type Stage } from './stage.js'
+import { ApiKey } from '../../../src/protocol/api-keys.ts'
+import { freePort } from '../../support/ports.ts'
+import { Samsa } from '../../support/samsa-command.ts'
+import { temporaryDirectory } from '../../support/teardown.ts'
+import { WireClient } from '../../support/wire-client.ts'
+import { type Case, type Cases, ODD_NAME, type Stage } from './stage.ts'
 
 const sasl = { mechanism: 'plain', username: 'alice', password: 'secret' } as const
 const USER = ['--user', 'alice:secret']

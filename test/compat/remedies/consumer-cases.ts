@@ -2,20 +2,20 @@ import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import kafkajs, { type EachMessageHandler } from 'kafkajs'
 import { uncompress } from 'snappyjs'
-import { startBroker } from '../../../src/index.js'
-import { ApiKey } from '../../../src/protocol/api-keys.js'
-import { CompressionType } from '../../../src/protocol/records/batch.js'
-import { ProblemMonitor } from '../../../src/tools/diagnostics/diagnosis/report/monitor.js'
-import { Fixture, FixtureClient } from '../../support/broker-fixture.js'
-import { startKafka } from '../../support/client/kafka-fixture.js'
-import { disconnectPermanently } from '../../support/clients/kafkajs.js'
-import { freePort } from '../../support/ports.js'
-import { run } from '../../support/run.js'
-import { ShareMember } from '../../support/share-member.js'
-import { ManualClock } from '../../support/storage/storage-fixture.js'
-import { temporaryDirectory } from '../../support/teardown.js'
-import { until } from '../../support/until.js'
-import { WireClient } from '../../support/wire-client.js'
+import { startBroker } from '../../../src/index.ts'
+import { ApiKey } from '../../../src/protocol/api-keys.ts'
+import { CompressionType } from '../../../src/protocol/records/batch.ts'
+import { ProblemMonitor } from '../../../src/tools/diagnostics/diagnosis/report/monitor.ts'
+import { Fixture, FixtureClient } from '../../support/broker-fixture.ts'
+import { startKafka } from '../../support/client/kafka-fixture.ts'
+import { disconnectPermanently } from '../../support/clients/kafkajs.ts'
+import { freePort } from '../../support/ports.ts'
+import { run } from '../../support/run.ts'
+import { ShareMember } from '../../support/share-member.ts'
+import { ManualClock } from '../../support/storage/storage-fixture.ts'
+import { temporaryDirectory } from '../../support/teardown.ts'
+import { until } from '../../support/until.ts'
+import { WireClient } from '../../support/wire-client.ts'
 import {
   type Case,
   type Cases,
@@ -24,7 +24,7 @@ import {
   type Program,
   RECORDS,
   type Stage,
-} from './stage.js'
+} from './stage.ts'
 
 const RELEASE = 2
 const NO_RESTART = { retry: { retries: 0, restartOnFailure: async () => false } }

@@ -2,9 +2,9 @@
 
 import { setTimeout as sleep } from 'node:timers/promises'
 import t from 'tap'
-import { assertMatch } from '../../support/assert-match.js'
-import { until } from '../../support/until.js'
-import { RECORDS, Stage } from './stage.js'
+import { assertMatch } from '../../support/assert-match.ts'
+import { until } from '../../support/until.ts'
+import { RECORDS, Stage } from './stage.ts'
 
 t.jobs = 4
 

@@ -1,7 +1,7 @@
 import type { Producer, ProducerRecord } from 'kafkajs'
-import { buildBatch } from '../../../src/protocol/records/index.js'
-import { Fixture } from '../../support/broker-fixture.js'
-import { type Case, type Cases, ODD_NAME, OPTIONS, type Stage } from './stage.js'
+import { buildBatch } from '../../../src/protocol/records/index.ts'
+import { Fixture } from '../../support/broker-fixture.ts'
+import { type Case, type Cases, ODD_NAME, OPTIONS, type Stage } from './stage.ts'
 
 const LARGE = { messages: [{ value: Buffer.alloc(2_000_000) }] }
 const KEYS = Array.from({ length: 20 }, (_, i) => `user-${i}`)

@@ -1,4 +1,4 @@
-import type { Cases, Stage } from './stage.js'
+import type { Cases, Stage } from './stage.ts'
 
 /** Starts a registry, and returns a function that sends it a request, with a schema of this type if given. */
 async function startRegistry(stage: Stage, users?: Record<string, string>) {

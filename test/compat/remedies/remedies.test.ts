@@ -1,15 +1,15 @@
 // Causes the problem of every rule, applies its remedy, and expects the problem to end.
 
 import t from 'tap'
-import type { Problem } from '../../../src/tools/diagnostics/diagnosis/report/problems.js'
-import { RULES } from '../../../src/tools/diagnostics/diagnosis/rules/rules.js'
-import { temporaryDirectory } from '../../support/teardown.js'
-import { CLUSTER_CASES } from './cluster-cases.js'
-import { CONNECTION_CASES } from './connection-cases.js'
-import { CONSUMER_CASES } from './consumer-cases.js'
-import { begin, commitAs, PRODUCER_CASES } from './producer-cases.js'
-import { REGISTRY_CASES } from './registry-cases.js'
-import { type Cases, Stage } from './stage.js'
+import type { Problem } from '../../../src/tools/diagnostics/diagnosis/report/problems.ts'
+import { RULES } from '../../../src/tools/diagnostics/diagnosis/rules/rules.ts'
+import { temporaryDirectory } from '../../support/teardown.ts'
+import { CLUSTER_CASES } from './cluster-cases.ts'
+import { CONNECTION_CASES } from './connection-cases.ts'
+import { CONSUMER_CASES } from './consumer-cases.ts'
+import { begin, commitAs, PRODUCER_CASES } from './producer-cases.ts'
+import { REGISTRY_CASES } from './registry-cases.ts'
+import { type Cases, Stage } from './stage.ts'
 
 const CASES: Cases = {
   ...CLUSTER_CASES,

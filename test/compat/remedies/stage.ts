@@ -15,14 +15,14 @@ import {
   type ProducerRecord,
 } from 'kafkajs'
 import type { Test } from 'tap'
-import { type BrokerOptions, type RunningBrokers, startBroker } from '../../../src/index.js'
-import type { Diagnosis } from '../../../src/tools/diagnostics/diagnosis/report/diagnose.js'
-import type { Problem } from '../../../src/tools/diagnostics/diagnosis/report/problems.js'
-import type { RuleName } from '../../../src/tools/diagnostics/diagnosis/rules/rules.js'
-import { disconnectPermanently, producerOf } from '../../support/clients/kafkajs.js'
-import { run } from '../../support/run.js'
-import { MAIN } from '../../support/samsa-command.js'
-import { until } from '../../support/until.js'
+import { type BrokerOptions, type RunningBrokers, startBroker } from '../../../src/index.ts'
+import type { Diagnosis } from '../../../src/tools/diagnostics/diagnosis/report/diagnose.ts'
+import type { Problem } from '../../../src/tools/diagnostics/diagnosis/report/problems.ts'
+import type { RuleName } from '../../../src/tools/diagnostics/diagnosis/rules/rules.ts'
+import { disconnectPermanently, producerOf } from '../../support/clients/kafkajs.ts'
+import { run } from '../../support/run.ts'
+import { MAIN } from '../../support/samsa-command.ts'
+import { until } from '../../support/until.ts'
 
 /** This is shorter than the time in which any problem expires without a remedy. */
 const RECOVERY_MS = 20_000
@@ -49,8 +49,11 @@ export class Stage {
   /** The id of its kafkajs and kcat clients. Their default ids identify them least. */
   clientId: string | undefined
   diagnose!: () => Promise<Diagnosis>
+  readonly t: Test
 
-  constructor(readonly t: Test) {}
+  constructor(t: Test) {
+    this.t = t
+  }
 
   async start(options: BrokerOptions = {}) {
     const config = { ...OPTIONS.config, ...options.config }

@@ -1,10 +1,10 @@
 import { connect } from 'node:net'
 import type { ISocketFactory } from 'kafkajs'
 import t from 'tap'
-import { assertMatch, containing } from '../../support/assert-match.js'
-import { errorOf } from '../../support/clients/kafkajs.js'
-import { hasIpv6 } from '../../support/loopback.js'
-import { ClientFixture, ForwardedPort, send } from './clients.js'
+import { assertMatch, containing } from '../../support/assert-match.ts'
+import { errorOf } from '../../support/clients/kafkajs.ts'
+import { hasIpv6 } from '../../support/loopback.ts'
+import { ClientFixture, ForwardedPort, send } from './clients.ts'
 
 const CLOSED_ADDRESS = '127.0.0.1:1'
 

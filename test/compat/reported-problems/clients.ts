@@ -1,8 +1,8 @@
 import { connect, createServer, type Server, type Socket } from 'node:net'
 import { type Admin, type Consumer, Kafka, type KafkaConfig, type Producer } from 'kafkajs'
-import { type BrokerOptions, type RunningBroker, startBroker } from '../../../src/index.js'
-import type { Teardown } from '../../support/teardown.js'
-import { until } from '../../support/until.js'
+import { type BrokerOptions, type RunningBroker, startBroker } from '../../../src/index.ts'
+import type { Teardown } from '../../support/teardown.ts'
+import { until } from '../../support/until.ts'
 
 /** A broker and kafkajs clients that are closed when the test ends. */
 export class ClientFixture {
@@ -18,8 +18,11 @@ export class ClientFixture {
     })
     return fixture
   }
+  readonly broker: RunningBroker
 
-  private constructor(readonly broker: RunningBroker) {}
+  private constructor(broker: RunningBroker) {
+    this.broker = broker
+  }
 
   /** @param more overrides for `broker.clients.kafkajs()` */
   kafka(more: Partial<KafkaConfig> = {}): Kafka {
@@ -63,8 +66,11 @@ export class ClientFixture {
 /** Collects the values that a consumer receives. */
 export class ValueCollector {
   received: string[] = []
+  readonly consumer: Consumer
 
-  constructor(readonly consumer: Consumer) {}
+  constructor(consumer: Consumer) {
+    this.consumer = consumer
+  }
 
   async run(): Promise<void> {
     await this.consumer.run({
@@ -94,8 +100,11 @@ export class ForwardedPort {
     t.teardown(() => forwarded.close())
     return forwarded
   }
+  private readonly server: Server
 
-  private constructor(private readonly server: Server) {}
+  private constructor(server: Server) {
+    this.server = server
+  }
 
   get address(): string {
     const address = this.server.address()

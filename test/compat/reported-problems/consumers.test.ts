@@ -1,6 +1,6 @@
 import t from 'tap'
-import { assertMatch } from '../../support/assert-match.js'
-import { ClientFixture, send } from './clients.js'
+import { assertMatch } from '../../support/assert-match.ts'
+import { ClientFixture, send } from './clients.ts'
 
 const longestJoinMs = ({ broker }: ClientFixture): number =>
   Math.max(...broker.journal.entries({ api: 'JoinGroup' }).map(({ durationMs }) => durationMs!))

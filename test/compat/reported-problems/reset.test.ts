@@ -1,7 +1,7 @@
 import { Kafka, logLevel } from 'kafkajs'
 import t from 'tap'
-import { startBroker } from '../../../src/index.js'
-import { until } from '../../support/until.js'
+import { startBroker } from '../../../src/index.ts'
+import { until } from '../../support/until.ts'
 
 t.test('a consumer that runs across resets misses and repeats no records', async (t) => {
   const broker = await startBroker({

@@ -1,11 +1,11 @@
 import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import t from 'tap'
-import { assertMatch } from '../../support/assert-match.js'
-import { errorOf } from '../../support/clients/kafkajs.js'
-import { temporaryDirectory } from '../../support/teardown.js'
-import { until } from '../../support/until.js'
-import { ClientFixture, send } from './clients.js'
+import { assertMatch } from '../../support/assert-match.ts'
+import { errorOf } from '../../support/clients/kafkajs.ts'
+import { temporaryDirectory } from '../../support/teardown.ts'
+import { until } from '../../support/until.ts'
+import { ClientFixture, send } from './clients.ts'
 
 const VIRTUAL = { clock: 'virtual' } as const
 

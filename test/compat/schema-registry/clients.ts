@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { startBroker } from '../../../src/index.js'
-import { unique } from '../../support/clients/kafkajs.js'
-import { run } from '../../support/run.js'
-import { type Teardown, temporaryDirectory } from '../../support/teardown.js'
+import { startBroker } from '../../../src/index.ts'
+import { unique } from '../../support/clients/kafkajs.ts'
+import { run } from '../../support/run.ts'
+import { type Teardown, temporaryDirectory } from '../../support/teardown.ts'
 
 const SOURCES = 'test/compat/schema-registry'
 // Compilers are slow on a busy machine.

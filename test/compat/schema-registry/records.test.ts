@@ -1,5 +1,5 @@
 import t from 'tap'
-import { goClients, node, orderOf, python, registerMoney, startRegistry } from './clients.js'
+import { goClients, node, orderOf, python, registerMoney, startRegistry } from './clients.ts'
 
 const registry = await startRegistry(t)
 const { url, bootstrap } = registry

@@ -5,8 +5,8 @@ import {
   FileDescriptorProtoSchema,
 } from '@bufbuild/protobuf/wkt'
 import t from 'tap'
-import { assertMatch } from '../../support/assert-match.js'
-import { startRegistry } from './clients.js'
+import { assertMatch } from '../../support/assert-match.ts'
+import { startRegistry } from './clients.ts'
 
 // Regression tests for problems commonly reported against non-Confluent registries.
 

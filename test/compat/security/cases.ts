@@ -7,8 +7,8 @@ import {
   PASSWORDS,
   storeOf,
   usesTls,
-} from './installation.js'
-import { type Claims, Issuer, unsignedToken, validForOneHour } from './tokens.js'
+} from './installation.ts'
+import { type Claims, Issuer, unsignedToken, validForOneHour } from './tokens.ts'
 
 /**
  * A security test case: connect with these settings, then produce a record, or consume one if a

@@ -1,9 +1,9 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { javaCommand } from '../../support/clients/java.js'
-import { type RunOptions, run } from '../../support/run.js'
-import { type Teardown, temporaryDirectory } from '../../support/teardown.js'
-import type { Case } from './cases.js'
+import { javaCommand } from '../../support/clients/java.ts'
+import { type RunOptions, run } from '../../support/run.ts'
+import { type Teardown, temporaryDirectory } from '../../support/teardown.ts'
+import type { Case } from './cases.ts'
 
 /** A client's results by case name. */
 export type CaseResults = Readonly<Record<string, string>>

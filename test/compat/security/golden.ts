@@ -1,8 +1,8 @@
 import { readFileSync, writeFileSync } from 'node:fs'
-import type { Teardown } from '../../support/teardown.js'
-import { createCases } from './cases.js'
-import { buildClients, type CaseResults } from './clients.js'
-import type { Installation } from './installation.js'
+import type { Teardown } from '../../support/teardown.ts'
+import { createCases } from './cases.ts'
+import { buildClients, type CaseResults } from './clients.ts'
+import type { Installation } from './installation.ts'
 
 const FILE = 'test/compat/security/golden.json'
 const CONCURRENCY = 3

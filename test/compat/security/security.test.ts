@@ -1,9 +1,9 @@
 // Compares each client's TLS, SASL and ACL results with those recorded against Apache Kafka.
 // To record them again: SAMSA_TEST_RECORD=1 node scripts/test.mjs security
 import t from 'tap'
-import { installApacheKafka } from '../../support/apache-kafka/apache-kafka.js'
-import { readGolden, runAllClients, writeGolden } from './golden.js'
-import { install } from './installation.js'
+import { installApacheKafka } from '../../support/apache-kafka/apache-kafka.ts'
+import { readGolden, runAllClients, writeGolden } from './golden.ts'
+import { install } from './installation.ts'
 
 const isRecording = process.env.SAMSA_TEST_RECORD !== undefined
 if (isRecording) installApacheKafka()

@@ -27,8 +27,10 @@ export class Issuer {
   readonly #key: KeyObject
   /** The public key as a JWK Set (RFC 7517). */
   readonly keySet: string
+  private readonly keyId: string
 
-  constructor(private readonly keyId: string) {
+  constructor(keyId: string) {
+    this.keyId = keyId
     const { privateKey, publicKey } = generateKeyPairSync('rsa', { modulusLength: 2048 })
     this.#key = privateKey
     const key = { ...publicKey.export({ format: 'jwk' }), kid: keyId, use: 'sig', alg: 'RS256' }

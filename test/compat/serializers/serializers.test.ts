@@ -5,11 +5,11 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import t, { type Test } from 'tap'
-import { startBroker } from '../../../src/index.js'
-import { runCommand } from '../../../src/tools/cli/run.js'
-import { runOwnTool } from '../../support/own-tool.js'
-import { ciOrSoak } from '../../support/soak.js'
-import { temporaryDirectory } from '../../support/teardown.js'
+import { startBroker } from '../../../src/index.ts'
+import { runCommand } from '../../../src/tools/cli/run.ts'
+import { runOwnTool } from '../../support/own-tool.ts'
+import { ciOrSoak } from '../../support/soak.ts'
+import { temporaryDirectory } from '../../support/teardown.ts'
 
 interface Case {
   readonly topic: string

@@ -2,13 +2,13 @@
 import { execFile } from 'node:child_process'
 import { promisify } from 'node:util'
 import t from 'tap'
-import { startBroker } from '../../../src/index.js'
-import { ApiKey } from '../../../src/protocol/api-keys.js'
-import { ErrorCode } from '../../../src/protocol/errors.js'
-import { buildBatch, CompressionType } from '../../../src/protocol/records/index.js'
-import type { ProduceResponse } from '../../../src/protocol/schema/produce.js'
-import { ciOrSoak } from '../../support/soak.js'
-import { splitAddress, WireClient } from '../../support/wire-client.js'
+import { startBroker } from '../../../src/index.ts'
+import { ApiKey } from '../../../src/protocol/api-keys.ts'
+import { ErrorCode } from '../../../src/protocol/errors.ts'
+import { buildBatch, CompressionType } from '../../../src/protocol/records/index.ts'
+import type { ProduceResponse } from '../../../src/protocol/schema/produce.ts'
+import { ciOrSoak } from '../../support/soak.ts'
+import { splitAddress, WireClient } from '../../support/wire-client.ts'
 
 interface Case {
   readonly topic: string

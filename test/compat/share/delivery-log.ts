@@ -9,12 +9,11 @@ export class DeliveryLog {
   /** The highest delivery count of each value. */
   readonly #taken = new Map<string, number>()
   readonly #settled = new Map<string, number>()
+  private readonly limit: number
 
   /** @param limit how often a record may be delivered */
-  constructor(
-    lines: readonly string[],
-    private readonly limit: number,
-  ) {
+  constructor(lines: readonly string[], limit: number) {
+    this.limit = limit
     for (const line of lines) {
       const [what, ...words] = line.split(' ')
       if (what === 'took') for (const word of words) this.#take(word)

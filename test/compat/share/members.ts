@@ -1,10 +1,10 @@
 import type { ChildProcess } from 'node:child_process'
 import { createInterface } from 'node:readline'
 import type { Test } from 'tap'
-import { startJava } from '../../support/clients/java.js'
-import type { Teardown } from '../../support/teardown.js'
-import { until } from '../../support/until.js'
-import { DeliveryLog } from './delivery-log.js'
+import { startJava } from '../../support/clients/java.ts'
+import type { Teardown } from '../../support/teardown.ts'
+import { until } from '../../support/until.ts'
+import { DeliveryLog } from './delivery-log.ts'
 
 /** How many records there are for the members (Kills.java). */
 export const RECORDS = 300

@@ -1,19 +1,19 @@
 import t from 'tap'
-import { ApiKey } from '../../../src/protocol/api-keys.js'
-import { ErrorCode } from '../../../src/protocol/errors.js'
-import { compileJava, kill, Scenarios } from '../../support/clients/java.js'
-import { NodeProcesses } from '../../support/node-processes.js'
-import type { Body } from '../../support/requests/session.js'
-import { request } from '../../support/samsa-command.js'
-import { temporaryDirectory } from '../../support/teardown.js'
-import { until } from '../../support/until.js'
+import { ApiKey } from '../../../src/protocol/api-keys.ts'
+import { ErrorCode } from '../../../src/protocol/errors.ts'
+import { compileJava, kill, Scenarios } from '../../support/clients/java.ts'
+import { NodeProcesses } from '../../support/node-processes.ts'
+import type { Body } from '../../support/requests/session.ts'
+import { request } from '../../support/samsa-command.ts'
+import { temporaryDirectory } from '../../support/teardown.ts'
+import { until } from '../../support/until.ts'
 import {
   assertDeliveries,
   RECORDS,
   SHORT_TIMEOUTS,
   startMembers,
   waitForProgress,
-} from './members.js'
+} from './members.ts'
 
 const PROPERTIES = {
   ...SHORT_TIMEOUTS,

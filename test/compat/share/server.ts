@@ -1,7 +1,7 @@
-import { startApacheKafka } from '../../support/apache-kafka/apache-kafka.js'
-import { freePort, freePorts } from '../../support/ports.js'
-import { Samsa } from '../../support/samsa-command.js'
-import { type Teardown, temporaryDirectory } from '../../support/teardown.js'
+import { startApacheKafka } from '../../support/apache-kafka/apache-kafka.ts'
+import { freePort, freePorts } from '../../support/ports.ts'
+import { Samsa } from '../../support/samsa-command.ts'
+import { type Teardown, temporaryDirectory } from '../../support/teardown.ts'
 
 /** A broker in a process of its own that keeps its port and its data. */
 export interface Server {

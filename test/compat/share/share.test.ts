@@ -1,8 +1,8 @@
 import t from 'tap'
-import { bootstrapFor } from '../../support/bootstrap.js'
-import { compileJava, kill, Scenarios } from '../../support/clients/java.js'
-import { unique } from '../../support/clients/kafkajs.js'
-import { EXPECTED } from './expected.js'
+import { bootstrapFor } from '../../support/bootstrap.ts'
+import { compileJava, kill, Scenarios } from '../../support/clients/java.ts'
+import { unique } from '../../support/clients/kafkajs.ts'
+import { EXPECTED } from './expected.ts'
 import {
   assertDeliveries,
   KILLS,
@@ -10,8 +10,8 @@ import {
   SHORT_TIMEOUTS,
   startMembers,
   waitForProgress,
-} from './members.js'
-import { serverFor } from './server.js'
+} from './members.ts'
+import { serverFor } from './server.ts'
 
 const bootstrap = await bootstrapFor(t, SHORT_TIMEOUTS)
 const classes = await compileJava(t, 'test/compat/share')

@@ -1,11 +1,11 @@
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import t from 'tap'
-import { startBroker } from '../../../src/index.js'
-import { SNIPPETS } from '../../../src/tools/console/web/topics/snippets.js'
-import { displayBytes } from '../../../src/tools/record-io/display/display-bytes.js'
-import { run } from '../../support/run.js'
-import { temporaryDirectory } from '../../support/teardown.js'
+import { startBroker } from '../../../src/index.ts'
+import { SNIPPETS } from '../../../src/tools/console/web/topics/snippets.ts'
+import { displayBytes } from '../../../src/tools/record-io/display/display-bytes.ts'
+import { run } from '../../support/run.ts'
+import { temporaryDirectory } from '../../support/teardown.ts'
 
 const python = process.env.SAMSA_TEST_PYTHON ?? 'python3'
 const libraries = join(process.env.KAFKA_HOME ?? '', '*')

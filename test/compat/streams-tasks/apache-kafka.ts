@@ -1,6 +1,6 @@
 import { join } from 'node:path'
-import { apacheKafkaHome } from '../../support/apache-kafka/apache-kafka.js'
-import { run } from '../../support/run.js'
+import { apacheKafkaHome } from '../../support/apache-kafka/apache-kafka.ts'
+import { run } from '../../support/run.ts'
 
 const TIMEOUT_MS = 300_000
 

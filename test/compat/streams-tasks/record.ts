@@ -1,11 +1,11 @@
 // Records Apache Kafka's results for tests without Java: npx tsx
 // test/compat/streams-tasks/record.ts
 import { writeFileSync } from 'node:fs'
-import { generateGroups } from '../../support/streams-tasks/groups.js'
-import { RECORDED_GROUPS, RECORDED_TOPOLOGIES } from '../../support/streams-tasks/recorded.js'
-import { assignWithSamsa } from '../../support/streams-tasks/samsa.js'
-import { generateTopologies } from '../../support/streams-tasks/topologies.js'
-import { runApacheKafka } from './apache-kafka.js'
+import { generateGroups } from '../../support/streams-tasks/groups.ts'
+import { RECORDED_GROUPS, RECORDED_TOPOLOGIES } from '../../support/streams-tasks/recorded.ts'
+import { assignWithSamsa } from '../../support/streams-tasks/samsa.ts'
+import { generateTopologies } from '../../support/streams-tasks/topologies.ts'
+import { runApacheKafka } from './apache-kafka.ts'
 
 /** Most are short, so that a difference is easy to see; some things only show in larger ones. */
 const SAMPLES = [

@@ -1,9 +1,9 @@
 import t, { type Test } from 'tap'
-import { ciOrSoak } from '../../support/soak.js'
-import { generateGroups } from '../../support/streams-tasks/groups.js'
-import { assignWithSamsa, configureWithSamsa } from '../../support/streams-tasks/samsa.js'
-import { generateTopologies } from '../../support/streams-tasks/topologies.js'
-import { runApacheKafka } from './apache-kafka.js'
+import { ciOrSoak } from '../../support/soak.ts'
+import { generateGroups } from '../../support/streams-tasks/groups.ts'
+import { assignWithSamsa, configureWithSamsa } from '../../support/streams-tasks/samsa.ts'
+import { generateTopologies } from '../../support/streams-tasks/topologies.ts'
+import { runApacheKafka } from './apache-kafka.ts'
 
 const SEED = 17
 const COUNT = ciOrSoak(1_000, 5_000)

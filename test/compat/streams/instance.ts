@@ -1,9 +1,9 @@
 import type { ChildProcess } from 'node:child_process'
 import { once } from 'node:events'
 import { createInterface } from 'node:readline'
-import { kill, startJava } from '../../support/clients/java.js'
-import { type Teardown, temporaryDirectory } from '../../support/teardown.js'
-import { until } from '../../support/until.js'
+import { kill, startJava } from '../../support/clients/java.ts'
+import { type Teardown, temporaryDirectory } from '../../support/teardown.ts'
+import { until } from '../../support/until.ts'
 
 const SETTLE_TIMEOUT_MS = 90_000
 
@@ -21,12 +21,14 @@ export class Instance {
   standby: readonly string[] = []
   readonly #directory: string
   #child!: ChildProcess
+  private readonly t: Teardown
+  private readonly of: Application
+  readonly name: string
 
-  constructor(
-    private readonly t: Teardown,
-    private readonly of: Application,
-    readonly name: string,
-  ) {
+  constructor(t: Teardown, of: Application, name: string) {
+    this.t = t
+    this.of = of
+    this.name = name
     this.#directory = temporaryDirectory(t)
     this.start()
   }

@@ -1,12 +1,12 @@
-import { parseAddress } from '../../../src/env/net/address-text.js'
-import { systemNetwork } from '../../../src/env/net/node-network.js'
-import { systemRandom } from '../../../src/env/random.js'
-import { systemClock } from '../../../src/env/time/clock.js'
-import { KafkaOperations } from '../../../src/tools/cli/context/kafka-operations.js'
-import { ClusterClient } from '../../../src/tools/cluster-client/cluster-client.js'
-import { readTopic } from '../../support/client/kafka-fixture.js'
-import type { Teardown } from '../../support/teardown.js'
-import { until } from '../../support/until.js'
+import { parseAddress } from '../../../src/env/net/address-text.ts'
+import { systemNetwork } from '../../../src/env/net/node-network.ts'
+import { systemRandom } from '../../../src/env/random.ts'
+import { systemClock } from '../../../src/env/time/clock.ts'
+import { KafkaOperations } from '../../../src/tools/cli/context/kafka-operations.ts'
+import { ClusterClient } from '../../../src/tools/cluster-client/cluster-client.ts'
+import { readTopic } from '../../support/client/kafka-fixture.ts'
+import type { Teardown } from '../../support/teardown.ts'
+import { until } from '../../support/until.ts'
 
 /** Partition counts differ, so the broker must copartition the joined topics. */
 const TOPICS = { lines: 3, orders: 3, payments: 2, counts: 2, paid: 2 }
@@ -27,11 +27,13 @@ export class Shop {
   #steps = 0
   #isOpen = true
   #written: Promise<void> = Promise.resolve()
+  readonly name: string
+  readonly kafka: KafkaOperations
 
-  private constructor(
-    readonly name: string,
-    readonly kafka: KafkaOperations,
-  ) {}
+  private constructor(name: string, kafka: KafkaOperations) {
+    this.name = name
+    this.kafka = kafka
+  }
 
   static async open(t: Teardown, bootstrap: string, name: string): Promise<Shop> {
     const [clock, random] = [systemClock, systemRandom]

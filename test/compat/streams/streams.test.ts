@@ -1,12 +1,12 @@
 import t from 'tap'
-import { ConfigResourceType } from '../../../src/metadata/config/resource.js'
-import { bootstrapFor } from '../../support/bootstrap.js'
-import { compileJava } from '../../support/clients/java.js'
-import { unique } from '../../support/clients/kafkajs.js'
-import { until } from '../../support/until.js'
-import { Instance, waitForAssignment } from './instance.js'
-import { Shop, STATEFUL_TASKS, TASKS } from './shop.js'
-import { SHORT_TIMEOUTS } from './short-timeouts.js'
+import { ConfigResourceType } from '../../../src/metadata/config/resource.ts'
+import { bootstrapFor } from '../../support/bootstrap.ts'
+import { compileJava } from '../../support/clients/java.ts'
+import { unique } from '../../support/clients/kafkajs.ts'
+import { until } from '../../support/until.ts'
+import { Instance, waitForAssignment } from './instance.ts'
+import { Shop, STATEFUL_TASKS, TASKS } from './shop.ts'
+import { SHORT_TIMEOUTS } from './short-timeouts.ts'
 
 const DELIBERATE_PROBLEMS = [/^(blocking-transaction|transaction-timed-out|disconnected-member)/]
 const bootstrap = await bootstrapFor(t, SHORT_TIMEOUTS, DELIBERATE_PROBLEMS)

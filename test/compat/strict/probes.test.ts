@@ -1,7 +1,7 @@
 import t from 'tap'
-import { Prober, probeFirstUse, probeStartup } from './probes.js'
-import { readRecording } from './recording.js'
-import { startStrict } from './start-strict.js'
+import { Prober, probeFirstUse, probeStartup } from './probes.ts'
+import { readRecording } from './recording.ts'
+import { startStrict } from './start-strict.ts'
 
 /** One for each group API. */
 const ROUNDS = 5

@@ -1,18 +1,18 @@
 // Each probe makes a change, and then repeats one request until the change is visible.
 import { setTimeout as sleep } from 'node:timers/promises'
-import { ApiKey, type ApiName } from '../../../src/protocol/api-keys.js'
-import { errorsIn } from '../../../src/tools/cluster-client/response-errors.js'
-import { batchOf } from '../../support/requests/fixtures.js'
-import { joinBody } from '../../support/requests/group-requests.js'
-import type { Body } from '../../support/requests/session.js'
+import { ApiKey, type ApiName } from '../../../src/protocol/api-keys.ts'
+import { errorsIn } from '../../../src/tools/cluster-client/response-errors.ts'
+import { batchOf } from '../../support/requests/fixtures.ts'
+import { joinBody } from '../../support/requests/group-requests.ts'
+import type { Body } from '../../support/requests/session.ts'
 import {
   addBody,
   initBody,
   produceBody,
   producerOf,
   transactionalBatch,
-} from '../../support/requests/transaction-requests.js'
-import { WireClient } from '../../support/wire-client.js'
+} from '../../support/requests/transaction-requests.ts'
+import { WireClient } from '../../support/wire-client.ts'
 
 const TIMEOUT_MS = 60_000
 const POLL_MS = 2
@@ -33,11 +33,13 @@ export class Prober {
   /** Changes go to the first broker, and their visibility is checked on the last. */
   readonly first: string
   readonly last: string
+  private readonly onObservation: (probe: string, observation: Observation) => void
 
   constructor(
     bootstrapServers: string,
-    private readonly onObservation: (probe: string, observation: Observation) => void,
+    onObservation: (probe: string, observation: Observation) => void,
   ) {
+    this.onObservation = onObservation
     this.first = bootstrapServers.split(',')[0]!
     this.last = bootstrapServers.split(',').at(-1)!
   }

@@ -1,8 +1,8 @@
 import t, { type Test } from 'tap'
-import { EXPIRY_MS } from '../../../src/tools/embedded/faults/strict/lifetimes.js'
-import { type Program, startPrograms } from './programs.js'
-import { readRecording } from './recording.js'
-import { startStrict } from './start-strict.js'
+import { EXPIRY_MS } from '../../../src/tools/embedded/faults/strict/lifetimes.ts'
+import { type Program, startPrograms } from './programs.ts'
+import { readRecording } from './recording.ts'
+import { startStrict } from './start-strict.ts'
 
 /** A run is repeated only if it took long enough for a state to expire, as on an overloaded machine. */
 const MAX_ATTEMPTS = 5

@@ -3,9 +3,9 @@
 import { spawn } from 'node:child_process'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
-import { compileJava, javaCommand, kill } from '../../support/clients/java.js'
-import { run } from '../../support/run.js'
-import { type Teardown, temporaryDirectory } from '../../support/teardown.js'
+import { compileJava, javaCommand, kill } from '../../support/clients/java.ts'
+import { run } from '../../support/run.ts'
+import { type Teardown, temporaryDirectory } from '../../support/teardown.ts'
 
 const SOURCES = 'test/compat/strict'
 const CAREFUL = ['careful-round-trip', 'careful-transactions']

@@ -10,12 +10,12 @@ import {
   installApacheKafka,
   launchApacheKafka,
   reachable,
-} from '../../support/apache-kafka/apache-kafka.js'
-import { freePorts } from '../../support/ports.js'
-import { type Teardown, temporaryDirectory } from '../../support/teardown.js'
-import { Prober, probeFirstUse, probeStartup } from './probes.js'
-import { type Program, startPrograms } from './programs.js'
-import { type Recording, readRecording, recordingFile, type Tally } from './recording.js'
+} from '../../support/apache-kafka/apache-kafka.ts'
+import { freePorts } from '../../support/ports.ts'
+import { type Teardown, temporaryDirectory } from '../../support/teardown.ts'
+import { Prober, probeFirstUse, probeStartup } from './probes.ts'
+import { type Program, startPrograms } from './programs.ts'
+import { type Recording, readRecording, recordingFile, type Tally } from './recording.ts'
 
 const ROUNDS = 10
 const CAREFUL_ROUNDS = 3

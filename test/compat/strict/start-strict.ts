@@ -1,4 +1,4 @@
-import { startBroker, startCluster } from '../../../src/index.js'
+import { startBroker, startCluster } from '../../../src/index.ts'
 
 /** The profile's own timeouts can expire on a busy machine. */
 const CLUSTER_TIMEOUTS = {

@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process'
 import { createInterface } from 'node:readline'
-import type { MemberCommand } from '../../support/clients/group-member.js'
-import { kill } from '../../support/clients/java.js'
+import type { MemberCommand } from '../../support/clients/group-member.ts'
+import { kill } from '../../support/clients/java.ts'
 
 /** Each group is named after its `auto.offset.reset`. */
 export const GROUPS = ['latest', 'earliest'] as const

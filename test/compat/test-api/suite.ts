@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
-import type { Random } from '../../../src/env/random.js'
-import type { RunningBroker, TestOptions } from '../../../src/index.js'
-import { sendersOf } from '../../../src/tools/diagnostics/journal.js'
-import { GROUPS, type Group, type Recorder } from './recorder.js'
+import type { Random } from '../../../src/env/random.ts'
+import type { RunningBroker, TestOptions } from '../../../src/index.ts'
+import { sendersOf } from '../../../src/tools/diagnostics/journal.ts'
+import { GROUPS, type Group, type Recorder } from './recorder.ts'
 
 const WAIT = { timeoutMs: 120_000 }
 const RESETS = ['all', 'keep-topics', 'none'] as const
@@ -29,14 +29,17 @@ export class Suite {
   #written: Written[] = []
   #isLatestFetching = false
   #lastValue = 0
+  private readonly broker: RunningBroker
+  private readonly recorder: Recorder
+  private readonly random: Random
+  /** Whether the client can continue after its topic was recreated. */
+  private readonly survivesReset: boolean
 
-  constructor(
-    private readonly broker: RunningBroker,
-    private readonly recorder: Recorder,
-    private readonly random: Random,
-    /** Whether the client can continue after its topic was recreated. */
-    private readonly survivesReset: boolean,
-  ) {
+  constructor(broker: RunningBroker, recorder: Recorder, random: Random, survivesReset: boolean) {
+    this.broker = broker
+    this.recorder = recorder
+    this.random = random
+    this.survivesReset = survivesReset
     broker.journal.listen((entry) => {
       for (const groupId of sendersOf(entry).groupIds) this.#attributed.add(groupId)
     })

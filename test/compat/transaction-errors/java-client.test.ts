@@ -5,12 +5,12 @@ import t from 'tap'
 import {
   type Action,
   actionAfter,
-} from '../../../scripts/docs/protocol-pages/transaction-errors.js'
-import type { ApiName } from '../../../src/protocol/api-keys.js'
-import { ErrorCode, type ErrorName } from '../../../src/protocol/errors.js'
-import { apacheKafkaHome } from '../../support/apache-kafka/apache-kafka.js'
-import { Fixture } from '../../support/broker-fixture.js'
-import { run } from '../../support/run.js'
+} from '../../../scripts/docs/protocol-pages/transaction-errors.ts'
+import type { ApiName } from '../../../src/protocol/api-keys.ts'
+import { ErrorCode, type ErrorName } from '../../../src/protocol/errors.ts'
+import { apacheKafkaHome } from '../../support/apache-kafka/apache-kafka.ts'
+import { Fixture } from '../../support/broker-fixture.ts'
+import { run } from '../../support/run.ts'
 
 /** No error, and the errors that the table omits because Kafka 4 does not return them. */
 const OMITTED = ['NONE', 'UNKNOWN_PRODUCER_ID', 'DUPLICATE_SEQUENCE_NUMBER']

@@ -1,11 +1,11 @@
 import t from 'tap'
-import type { Annotation } from '../../../src/tools/capture/annotate/annotation.js'
-import { contextOf } from '../../../src/tools/capture/annotate/context.js'
-import { expandAnnotations } from '../../../src/tools/capture/annotate/expand.js'
-import { annotateRequest, annotateResponse } from '../../../src/tools/capture/annotate/frame.js'
-import { type Pair, pairs } from '../../support/wire/frames.js'
-import { PACKET_HEADER, pcapngOf } from '../../support/wire/pcap.js'
-import { type DissectedField, type Dissection, dissect } from './dissection.js'
+import type { Annotation } from '../../../src/tools/capture/annotate/annotation.ts'
+import { contextOf } from '../../../src/tools/capture/annotate/context.ts'
+import { expandAnnotations } from '../../../src/tools/capture/annotate/expand.ts'
+import { annotateRequest, annotateResponse } from '../../../src/tools/capture/annotate/frame.ts'
+import { type Pair, pairs } from '../../support/wire/frames.ts'
+import { PACKET_HEADER, pcapngOf } from '../../support/wire/pcap.ts'
+import { type DissectedField, type Dissection, dissect } from './dissection.ts'
 
 const ROUNDS = 4
 const SIZE_BYTES = 4

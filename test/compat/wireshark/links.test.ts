@@ -1,12 +1,12 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t from 'tap'
-import { ApiKey } from '../../../src/protocol/api-keys.js'
-import { CaptureFile } from '../../../src/tools/capture/pcap/capture-file.js'
-import { type Endpoint, packetOf } from '../../../src/tools/capture/pcap/packet-builder.js'
-import { requestFrame } from '../../support/network/server-fixture.js'
-import { run } from '../../support/run.js'
-import { temporaryDirectory } from '../../support/teardown.js'
+import { ApiKey } from '../../../src/protocol/api-keys.ts'
+import { CaptureFile } from '../../../src/tools/capture/pcap/capture-file.ts'
+import { type Endpoint, packetOf } from '../../../src/tools/capture/pcap/packet-builder.ts'
+import { requestFrame } from '../../support/network/server-fixture.ts'
+import { run } from '../../support/run.ts'
+import { temporaryDirectory } from '../../support/teardown.ts'
 
 /** The link-layer headers that precede IP are written in hexadecimal. */
 const hex = (text: string) => Buffer.from(text.replaceAll(' ', ''), 'hex')

@@ -1,9 +1,9 @@
 import t from 'tap'
-import { ciOrSoak } from '../../support/soak.js'
-import { killInPhases, phases } from './kill-in-phases.js'
-import { killUnderLoad } from './kill-under-load.js'
-import { killInSharePhases, sharePhases } from './share-phases.js'
-import { crashCoordinatorLogs } from './truncated-logs.js'
+import { ciOrSoak } from '../../support/soak.ts'
+import { killInPhases, phases } from './kill-in-phases.ts'
+import { killUnderLoad } from './kill-under-load.ts'
+import { killInSharePhases, sharePhases } from './share-phases.ts'
+import { crashCoordinatorLogs } from './truncated-logs.ts'
 
 const SEEDS = ciOrSoak([1], [1, 2])
 const KILLS = 5

@@ -1,17 +1,17 @@
 import { join } from 'node:path'
-import { partitionForKey } from '../../../src/coordinator/partition-for-key.js'
-import { seededRandom } from '../../../src/env/random.js'
-import { Samsa } from '../../support/samsa-command.js'
-import { temporaryDirectory } from '../../support/teardown.js'
-import { until } from '../../support/until.js'
+import { partitionForKey } from '../../../src/coordinator/partition-for-key.ts'
+import { seededRandom } from '../../../src/env/random.ts'
+import { Samsa } from '../../support/samsa-command.ts'
+import { temporaryDirectory } from '../../support/teardown.ts'
+import { until } from '../../support/until.ts'
 import {
   ClassicPair,
   checkOffset,
   consumerPair,
   SESSION_TIMEOUT_MS,
-} from '../../support/workload/group-members.js'
-import { transactionOnDisk } from '../../support/workload/on-disk.js'
-import { streamsPair } from '../../support/workload/streams-member.js'
+} from '../../support/workload/group-members.ts'
+import { transactionOnDisk } from '../../support/workload/on-disk.ts'
+import { streamsPair } from '../../support/workload/streams-member.ts'
 import {
   createTopic,
   PARTITIONS,
@@ -20,8 +20,8 @@ import {
   readCommittedOffset,
   readFrom,
   Writer,
-} from '../../support/workload/workload.js'
-import { checkWritten, repeatUntilBrokerGone, type Tap } from './kill-under-load.js'
+} from '../../support/workload/workload.ts'
+import { checkWritten, repeatUntilBrokerGone, type Tap } from './kill-under-load.ts'
 import {
   assignedPhases,
   classicPhases,
@@ -31,7 +31,7 @@ import {
   TARGET_TOPIC,
   targetLogSizes,
   transactionPhases,
-} from './phases.js'
+} from './phases.ts'
 import {
   AbandoningProducer,
   COPIES,
@@ -39,7 +39,7 @@ import {
   TRANSACTIONS,
   TRANSACTIONS_PARTITIONS,
   TransactionalWriter,
-} from './transactions.js'
+} from './transactions.ts'
 
 const STATE_PARTITIONS = 4
 const OTHER_STATE_PARTITIONS = [1, 2, 3]

@@ -1,7 +1,7 @@
 import type { Test } from 'tap'
-import { seededRandom } from '../../../src/env/random.js'
-import { Samsa } from '../../support/samsa-command.js'
-import { temporaryDirectory } from '../../support/teardown.js'
+import { seededRandom } from '../../../src/env/random.ts'
+import { Samsa } from '../../support/samsa-command.ts'
+import { temporaryDirectory } from '../../support/teardown.ts'
 import {
   BrokerGoneError,
   Committer,
@@ -15,7 +15,7 @@ import {
   readTopics,
   TopicCreator,
   Writer,
-} from '../../support/workload/workload.js'
+} from '../../support/workload/workload.ts'
 
 /** The maximum number of batches that are acknowledged before a kill. */
 const MAX_BATCHES = 400

@@ -1,9 +1,9 @@
 import { setTimeout as delay } from 'node:timers/promises'
-import type { Samsa } from '../../support/samsa-command.js'
-import type { AssignedPair, ClassicPair } from '../../support/workload/group-members.js'
-import { logSize, spinUntil } from '../../support/workload/on-disk.js'
-import { BrokerGoneError, RetryingClient } from '../../support/workload/workload.js'
-import type { TransactionalWriter } from './transactions.js'
+import type { Samsa } from '../../support/samsa-command.ts'
+import type { AssignedPair, ClassicPair } from '../../support/workload/group-members.ts'
+import { logSize, spinUntil } from '../../support/workload/on-disk.ts'
+import { BrokerGoneError, RetryingClient } from '../../support/workload/workload.ts'
+import type { TransactionalWriter } from './transactions.ts'
 
 /** The topic of the interrupted transaction. Many partitions allow a kill between two markers. */
 export const TARGET_TOPIC = 'stage'

@@ -35,11 +35,12 @@ function nextAfter({ delivery: { deliveryCount }, type }: Acknowledgement): numb
 export class ShareLedger {
   readonly problems: string[] = []
   readonly #next = new Map<string, Set<number>>()
+  private readonly partitions: number
+  private readonly records: number
 
-  constructor(
-    private readonly partitions: number,
-    private readonly records: number,
-  ) {
+  constructor(partitions: number, records: number) {
+    this.partitions = partitions
+    this.records = records
     this.#begin(0, () => new Set([FIRST]))
   }
 

@@ -1,13 +1,13 @@
-import { ApiKey } from '../../../src/protocol/api-keys.js'
-import { ErrorCode } from '../../../src/protocol/errors.js'
-import type { Body } from '../../support/requests/session.js'
+import { ApiKey } from '../../../src/protocol/api-keys.ts'
+import { ErrorCode } from '../../../src/protocol/errors.ts'
+import type { Body } from '../../support/requests/session.ts'
 import {
   findGroupCoordinator,
   LOAD_TOPIC,
   PARTITIONS,
   type RetryingClient,
-} from '../../support/workload/workload.js'
-import type { Acknowledgement, Delivery, ShareLedger } from './share-ledger.js'
+} from '../../support/workload/workload.ts'
+import type { Acknowledgement, Delivery, ShareLedger } from './share-ledger.ts'
 
 const JOIN_EPOCH = 0
 const LEAVE_EPOCH = -1
@@ -34,11 +34,13 @@ const everyPartition = <T>(of: (partition: number) => T): T[] =>
 export class ShareMember {
   #topicId = ''
   #sessionEpoch = 0
+  readonly group: string
+  readonly ledger: ShareLedger
 
-  constructor(
-    readonly group: string,
-    readonly ledger: ShareLedger,
-  ) {}
+  constructor(group: string, ledger: ShareLedger) {
+    this.group = group
+    this.ledger = ledger
+  }
 
   /** Configures the group to start at the earliest offset. */
   async prepare(connection: RetryingClient): Promise<void> {

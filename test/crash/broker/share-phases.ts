@@ -1,27 +1,27 @@
 import { join } from 'node:path'
-import { seededRandom } from '../../../src/env/random.js'
-import { ApiKey } from '../../../src/protocol/api-keys.js'
-import { ErrorCode } from '../../../src/protocol/errors.js'
-import { Samsa } from '../../support/samsa-command.js'
-import { temporaryDirectory } from '../../support/teardown.js'
-import { logSize, spinUntil } from '../../support/workload/on-disk.js'
+import { seededRandom } from '../../../src/env/random.ts'
+import { ApiKey } from '../../../src/protocol/api-keys.ts'
+import { ErrorCode } from '../../../src/protocol/errors.ts'
+import { Samsa } from '../../support/samsa-command.ts'
+import { temporaryDirectory } from '../../support/teardown.ts'
+import { logSize, spinUntil } from '../../support/workload/on-disk.ts'
 import {
   LOAD_TOPIC,
   PARTITIONS,
   prepare,
   RetryingClient,
   Writer,
-} from '../../support/workload/workload.js'
-import type { Tap } from './kill-under-load.js'
-import { ignoreBrokerGone, killDuring } from './phases.js'
+} from '../../support/workload/workload.ts'
+import type { Tap } from './kill-under-load.ts'
+import { ignoreBrokerGone, killDuring } from './phases.ts'
 import {
   type Acknowledgement,
   AcknowledgeType,
   DELIVERY_LIMIT,
   type Delivery,
   ShareLedger,
-} from './share-ledger.js'
-import { ShareMember } from './share-member.js'
+} from './share-ledger.ts'
+import { ShareMember } from './share-member.ts'
 
 /** The number of records per partition. */
 const RECORDS = 20

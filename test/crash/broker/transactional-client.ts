@@ -1,8 +1,8 @@
-import { ApiKey } from '../../../src/protocol/api-keys.js'
-import { ErrorCode } from '../../../src/protocol/errors.js'
-import { buildBatch } from '../../../src/protocol/records/index.js'
-import type { Body } from '../../support/requests/session.js'
-import type { RetryingClient } from '../../support/workload/workload.js'
+import { ApiKey } from '../../../src/protocol/api-keys.ts'
+import { ErrorCode } from '../../../src/protocol/errors.ts'
+import { buildBatch } from '../../../src/protocol/records/index.ts'
+import type { Body } from '../../support/requests/session.ts'
+import type { RetryingClient } from '../../support/workload/workload.ts'
 
 /** The transaction protocol: 1 adds partitions explicitly, 2 (KIP-890) implicitly. */
 export type TransactionVersion = 1 | 2
@@ -25,12 +25,15 @@ export class TransactionalClient {
   #producerEpoch = -1
   readonly #sequences = new Map<string, number>()
   readonly #added = new Set<string>()
+  readonly id: string
+  private readonly version: TransactionVersion
+  private readonly timeoutMs: number
 
-  constructor(
-    readonly id: string,
-    private readonly version: TransactionVersion,
-    private readonly timeoutMs: number,
-  ) {}
+  constructor(id: string, version: TransactionVersion, timeoutMs: number) {
+    this.id = id
+    this.version = version
+    this.timeoutMs = timeoutMs
+  }
 
   /** Obtains a producer id and epoch, which ends any open transaction of the previous epoch. */
   async init(connection: RetryingClient): Promise<void> {

@@ -3,8 +3,8 @@ import {
   type RetryingClient,
   readCommittedOffset,
   readFrom,
-} from '../../support/workload/workload.js'
-import { TransactionalClient, type TransactionVersion } from './transactional-client.js'
+} from '../../support/workload/workload.ts'
+import { TransactionalClient, type TransactionVersion } from './transactional-client.ts'
 
 export const TRANSACTIONS = 'transactions'
 export const TRANSACTIONS_PARTITIONS = 8
@@ -35,14 +35,20 @@ export class TransactionalWriter {
   readonly #client: TransactionalClient
   readonly #transactions: Transaction[] = []
   #isReady = false
+  readonly id: string
+  readonly topic
+  readonly partitions
 
   constructor(
-    readonly id: string,
+    id: string,
     version: TransactionVersion,
-    readonly topic = TRANSACTIONS,
-    readonly partitions = TRANSACTIONS_PARTITIONS,
+    topic = TRANSACTIONS,
+    partitions = TRANSACTIONS_PARTITIONS,
     timeoutMs = TIMEOUT_MS,
   ) {
+    this.id = id
+    this.topic = topic
+    this.partitions = partitions
     this.#client = new TransactionalClient(id, version, timeoutMs)
     this.group = `group of ${id}`
   }
@@ -125,9 +131,12 @@ export class TransactionalWriter {
 /** Begins transactions and leaves them to time out. */
 export class AbandoningProducer {
   #count = 0
+  private readonly idOf: (name: string) => string
 
   /** @param idOf returns a transactional id with the given prefix */
-  constructor(private readonly idOf: (name: string) => string) {}
+  constructor(idOf: (name: string) => string) {
+    this.idOf = idOf
+  }
 
   async abandon(connection: RetryingClient): Promise<void> {
     const id = this.idOf(`${ABANDONED} ${this.#count++}`)
@@ -155,12 +164,10 @@ export class Copier {
   readonly #group: string
   readonly #client: TransactionalClient
   #position: number | undefined
+  readonly partition: number
 
-  constructor(
-    id: string,
-    readonly partition: number,
-    version: TransactionVersion,
-  ) {
+  constructor(id: string, partition: number, version: TransactionVersion) {
+    this.partition = partition
     this.#group = `group of ${id}`
     this.#client = new TransactionalClient(id, version, TIMEOUT_MS)
   }

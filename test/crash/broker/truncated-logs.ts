@@ -1,17 +1,17 @@
 import { cpSync, mkdtempSync, readFileSync, rmSync, statSync, truncateSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { type RunningBroker, startBroker } from '../../../src/index.js'
-import { batchSize } from '../../../src/protocol/records/index.js'
-import { until } from '../../support/until.js'
+import { type RunningBroker, startBroker } from '../../../src/index.ts'
+import { batchSize } from '../../../src/protocol/records/index.ts'
+import { until } from '../../support/until.ts'
 import {
   createTopic,
   findGroupCoordinator,
   RetryingClient,
   readCommittedOffset,
   readFrom,
-} from '../../support/workload/workload.js'
-import { TransactionalClient, type TransactionVersion } from './transactional-client.js'
+} from '../../support/workload/workload.ts'
+import { TransactionalClient, type TransactionVersion } from './transactional-client.ts'
 
 const TOPIC = 'cut'
 const PARTITIONS = 2

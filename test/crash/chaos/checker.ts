@@ -1,13 +1,13 @@
-import { ErrorCode } from '../../../src/protocol/errors.js'
-import { batchesOf, batchSize, nextOffset } from '../../../src/protocol/records/index.js'
-import { FetchRequest, FetchResponse } from '../../../src/protocol/schema/fetch.js'
-import { MetadataRequest, MetadataResponse } from '../../../src/protocol/schema/metadata.js'
-import { assertInvariant } from '../../support/broken-invariant.js'
-import { Client, type ClientEnvironment } from '../../support/cluster/client.js'
-import { CommittedLog } from '../../support/cluster/committed-log.js'
-import type { TopicPartition } from '../../support/cluster/operator.js'
-import { type AbortedTransaction, dataOf } from '../../support/requests/partition-log.js'
-import { until } from '../../support/until.js'
+import { ErrorCode } from '../../../src/protocol/errors.ts'
+import { batchesOf, batchSize, nextOffset } from '../../../src/protocol/records/index.ts'
+import { FetchRequest, FetchResponse } from '../../../src/protocol/schema/fetch.ts'
+import { MetadataRequest, MetadataResponse } from '../../../src/protocol/schema/metadata.ts'
+import { assertInvariant } from '../../support/broken-invariant.ts'
+import { Client, type ClientEnvironment } from '../../support/cluster/client.ts'
+import { CommittedLog } from '../../support/cluster/committed-log.ts'
+import type { TopicPartition } from '../../support/cluster/operator.ts'
+import { type AbortedTransaction, dataOf } from '../../support/requests/partition-log.ts'
+import { until } from '../../support/until.ts'
 
 const FETCH_BYTES = 1_000_000
 const ISOLATION = { read_uncommitted: 0, read_committed: 1 } as const

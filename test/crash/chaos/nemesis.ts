@@ -1,9 +1,9 @@
 import { setMaxListeners } from 'node:events'
 import { setTimeout } from 'node:timers/promises'
-import type { Cluster, Node } from '../../support/chaos/cluster.js'
-import { nodeName } from '../../support/chaos/network.js'
-import { NEMESIS } from '../../support/chaos/timeline.js'
-import { type Fault, planFaults } from './plan.js'
+import type { Cluster, Node } from '../../support/chaos/cluster.ts'
+import { nodeName } from '../../support/chaos/network.ts'
+import { NEMESIS } from '../../support/chaos/timeline.ts'
+import { type Fault, planFaults } from './plan.ts'
 
 /** The time between SIGTERM and SIGKILL, as in `docker stop`. */
 const STOP_TIMEOUT_MS = 10_000
@@ -12,13 +12,15 @@ const STOP_TIMEOUT_MS = 10_000
 export class Nemesis {
   readonly faults: readonly Fault[]
   readonly #nodes: ReadonlyMap<string, Node>
+  private readonly cluster: Cluster
 
   constructor(
-    private readonly cluster: Cluster,
+    cluster: Cluster,
     /** The names of the clients that network faults can affect. */
     clients: readonly string[],
     durationMs: number,
   ) {
+    this.cluster = cluster
     this.#nodes = new Map(cluster.nodes.map((node) => [nodeName(node.id), node]))
     this.faults = planFaults(cluster.fork(), [...this.#nodes.keys()], clients, durationMs)
   }

@@ -1,4 +1,4 @@
-import type { Random } from '../../../src/env/random.js'
+import type { Random } from '../../../src/env/random.ts'
 
 /** The mean time between two faults. */
 const MEAN_INTERVAL_MS = 5_000

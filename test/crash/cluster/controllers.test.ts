@@ -1,7 +1,7 @@
 import t from 'tap'
-import { NODES, NodeProcesses } from '../../support/node-processes.js'
-import { sameLog } from '../../support/same-log.js'
-import { temporaryDirectory } from '../../support/teardown.js'
+import { NODES, NodeProcesses } from '../../support/node-processes.ts'
+import { sameLog } from '../../support/same-log.ts'
+import { temporaryDirectory } from '../../support/teardown.ts'
 
 t.test('three controllers survive a kill of the active one and keep identical logs', async (t) => {
   const controllers = await NodeProcesses.in(temporaryDirectory(t), t, { roles: 'controller' })

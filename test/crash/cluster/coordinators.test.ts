@@ -1,11 +1,11 @@
 import t from 'tap'
-import { ApiKey } from '../../../src/protocol/api-keys.js'
-import { ErrorCode } from '../../../src/protocol/errors.js'
-import { COPIER, clientOf, copySteps, READERS } from '../../support/copier.js'
-import { NodeProcesses } from '../../support/node-processes.js'
-import { request } from '../../support/samsa-command.js'
-import { temporaryDirectory } from '../../support/teardown.js'
-import { until } from '../../support/until.js'
+import { ApiKey } from '../../../src/protocol/api-keys.ts'
+import { ErrorCode } from '../../../src/protocol/errors.ts'
+import { COPIER, clientOf, copySteps, READERS } from '../../support/copier.ts'
+import { NodeProcesses } from '../../support/node-processes.ts'
+import { request } from '../../support/samsa-command.ts'
+import { temporaryDirectory } from '../../support/teardown.ts'
+import { until } from '../../support/until.ts'
 
 const PROPERTIES = {
   'offsets.topic.replication.factor': 3,

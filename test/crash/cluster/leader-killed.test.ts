@@ -1,10 +1,10 @@
 import kafkajs from 'kafkajs'
 import t from 'tap'
-import { safeDisconnect } from '../../support/clients/kafkajs.js'
-import { NODES, NodeProcesses } from '../../support/node-processes.js'
-import { sameLog } from '../../support/same-log.js'
-import { temporaryDirectory } from '../../support/teardown.js'
-import { until } from '../../support/until.js'
+import { safeDisconnect } from '../../support/clients/kafkajs.ts'
+import { NODES, NodeProcesses } from '../../support/node-processes.ts'
+import { sameLog } from '../../support/same-log.ts'
+import { temporaryDirectory } from '../../support/teardown.ts'
+import { until } from '../../support/until.ts'
 
 const TOPIC = 'orders'
 const REPLICATED = {

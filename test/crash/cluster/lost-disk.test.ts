@@ -1,11 +1,11 @@
 import { existsSync, readdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import t from 'tap'
-import { clientOf, copySteps, PARTITIONS, TOPIC } from '../../support/copier.js'
-import { NODES, NodeProcesses } from '../../support/node-processes.js'
-import { sameLog } from '../../support/same-log.js'
-import { temporaryDirectory } from '../../support/teardown.js'
-import { until } from '../../support/until.js'
+import { clientOf, copySteps, PARTITIONS, TOPIC } from '../../support/copier.ts'
+import { NODES, NodeProcesses } from '../../support/node-processes.ts'
+import { sameLog } from '../../support/same-log.ts'
+import { temporaryDirectory } from '../../support/teardown.ts'
+import { until } from '../../support/until.ts'
 
 const PROPERTIES = {
   'offsets.topic.replication.factor': 3,

@@ -1,12 +1,12 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t from 'tap'
-import { runCommand } from '../../../src/tools/cli/run.js'
-import { NodeProcesses } from '../../support/node-processes.js'
-import { freePorts } from '../../support/ports.js'
-import { Samsa, samsa } from '../../support/samsa-command.js'
-import { temporaryDirectory } from '../../support/teardown.js'
-import { until } from '../../support/until.js'
+import { runCommand } from '../../../src/tools/cli/run.ts'
+import { NodeProcesses } from '../../support/node-processes.ts'
+import { freePorts } from '../../support/ports.ts'
+import { Samsa, samsa } from '../../support/samsa-command.ts'
+import { temporaryDirectory } from '../../support/teardown.ts'
+import { until } from '../../support/until.ts'
 
 t.test('a node that is configured as a voter can be removed from the cluster', async (t) => {
   const directory = temporaryDirectory(t)

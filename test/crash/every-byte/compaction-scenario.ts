@@ -1,17 +1,17 @@
-import type { CrashModel } from '../../../src/env/simulated/crash-model.js'
-import type { Log } from '../../../src/storage/log/log.js'
-import type { PartitionLog } from '../../../src/storage/log/partition-log.js'
-import { endTxn, keyed, readCommitted } from '../../support/storage/cleaner/cleaner-fixture.js'
+import type { CrashModel } from '../../../src/env/simulated/crash-model.ts'
+import type { Log } from '../../../src/storage/log/log.ts'
+import type { PartitionLog } from '../../../src/storage/log/partition-log.ts'
+import { endTxn, keyed, readCommitted } from '../../support/storage/cleaner/cleaner-fixture.ts'
 import {
   append,
   logConfig,
   MEGABYTE,
   namesIn,
   TOPIC_ID,
-} from '../../support/storage/storage-fixture.js'
-import type { Scenario } from './crash-points.js'
-import { DIRECTORY, id } from './log-scenario.js'
-import { MAINTENANCE_MS, type Machine } from './machine.js'
+} from '../../support/storage/storage-fixture.ts'
+import type { Scenario } from './crash-points.ts'
+import { DIRECTORY, id } from './log-scenario.ts'
+import { MAINTENANCE_MS, type Machine } from './machine.ts'
 
 const compacted = logConfig({
   compact: true,

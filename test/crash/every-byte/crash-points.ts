@@ -1,10 +1,10 @@
 // Records a workload's disk changes once, then replays each prefix of them, simulates a power
 // failure and checks recovery.
 
-import { seededRandom } from '../../../src/env/random.js'
-import { type CrashModel, randomCrashModel } from '../../../src/env/simulated/crash-model.js'
-import { type DiskChange, DiskImage } from './disk-image.js'
-import { Machine } from './machine.js'
+import { seededRandom } from '../../../src/env/random.ts'
+import { type CrashModel, randomCrashModel } from '../../../src/env/simulated/crash-model.ts'
+import { type DiskChange, DiskImage } from './disk-image.ts'
+import { Machine } from './machine.ts'
 
 /** Writes of up to this many bytes are torn at every byte. */
 const SMALL_WRITE = 256

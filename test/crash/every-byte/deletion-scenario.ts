@@ -1,10 +1,10 @@
-import type { CrashModel } from '../../../src/env/simulated/crash-model.js'
-import type { LogManager } from '../../../src/storage/directories/log-manager.js'
-import type { Log } from '../../../src/storage/log/log.js'
-import { append, batchOf, logConfig, TOPIC_ID } from '../../support/storage/storage-fixture.js'
-import type { Scenario } from './crash-points.js'
-import { checkConsistent, valuesIn } from './log-check.js'
-import { MAINTENANCE_MS, type Machine } from './machine.js'
+import type { CrashModel } from '../../../src/env/simulated/crash-model.ts'
+import type { LogManager } from '../../../src/storage/directories/log-manager.ts'
+import type { Log } from '../../../src/storage/log/log.ts'
+import { append, batchOf, logConfig, TOPIC_ID } from '../../support/storage/storage-fixture.ts'
+import type { Scenario } from './crash-points.ts'
+import { checkConsistent, valuesIn } from './log-check.ts'
+import { MAINTENANCE_MS, type Machine } from './machine.ts'
 
 const RECREATED_TOPIC_ID = 'YW5vdGhlci1sYXRlci1vbg'
 const DELETED = ['old 0', 'old 1', 'old 2', 'old 3']

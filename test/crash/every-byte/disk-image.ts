@@ -1,6 +1,6 @@
-import type { CrashModel } from '../../../src/env/simulated/crash-model.js'
-import { SimulatedFile } from '../../../src/env/simulated/simulated-file.js'
-import { Namespace } from '../../../src/env/simulated/simulated-namespace.js'
+import type { CrashModel } from '../../../src/env/simulated/crash-model.ts'
+import { SimulatedFile } from '../../../src/env/simulated/simulated-file.ts'
+import { Namespace } from '../../../src/env/simulated/simulated-namespace.ts'
 
 /** One disk operation. Files are identified by number because they can be renamed. */
 export type DiskChange =

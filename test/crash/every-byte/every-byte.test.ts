@@ -1,7 +1,7 @@
 import t from 'tap'
-import { crashAt, recordScenario } from './crash-points.js'
-import { truncating } from './log-scenarios.js'
-import { scenarios } from './scenarios.js'
+import { crashAt, recordScenario } from './crash-points.ts'
+import { truncating } from './log-scenarios.ts'
+import { scenarios } from './scenarios.ts'
 
 /** Tests one in this many crash points. The soak run tests all of them. */
 const STRIDE = 41

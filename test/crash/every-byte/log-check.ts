@@ -8,15 +8,15 @@ import {
   partitionLeaderEpoch,
   producerEpoch,
   producerId,
-} from '../../../src/protocol/records/batch.js'
+} from '../../../src/protocol/records/batch.ts'
 import {
   ControlRecordType,
   controlRecordType,
-} from '../../../src/protocol/records/control-records.js'
-import type { Log } from '../../../src/storage/log/log.js'
-import { copiedRecords } from '../../support/storage/cleaner/cleaner-fixture.js'
-import { abortedTransactionsOf, MEGABYTE } from '../../support/storage/storage-fixture.js'
-import type { Machine } from './machine.js'
+} from '../../../src/protocol/records/control-records.ts'
+import type { Log } from '../../../src/storage/log/log.ts'
+import { copiedRecords } from '../../support/storage/cleaner/cleaner-fixture.ts'
+import { abortedTransactionsOf, MEGABYTE } from '../../support/storage/storage-fixture.ts'
+import type { Machine } from './machine.ts'
 
 /** A decoded batch of a log. */
 export interface DecodedBatch {

@@ -1,11 +1,11 @@
-import type { CrashModel } from '../../../src/env/simulated/crash-model.js'
+import type { CrashModel } from '../../../src/env/simulated/crash-model.ts'
 import {
   buildEndTxnMarker,
   ControlRecordType,
-} from '../../../src/protocol/records/control-records.js'
-import type { LogManager } from '../../../src/storage/directories/log-manager.js'
-import { AppendOrigin, type Log } from '../../../src/storage/log/log.js'
-import type { LogConfig } from '../../../src/storage/log/log-config.js'
+} from '../../../src/protocol/records/control-records.ts'
+import type { LogManager } from '../../../src/storage/directories/log-manager.ts'
+import { AppendOrigin, type Log } from '../../../src/storage/log/log.ts'
+import type { LogConfig } from '../../../src/storage/log/log-config.ts'
 import {
   append,
   type BatchOptions,
@@ -14,10 +14,10 @@ import {
   namesIn,
   START_MS,
   TOPIC_ID,
-} from '../../support/storage/storage-fixture.js'
-import type { Scenario } from './crash-points.js'
-import { checkConsistent, valuesIn } from './log-check.js'
-import type { Booted, Machine } from './machine.js'
+} from '../../support/storage/storage-fixture.ts'
+import type { Scenario } from './crash-points.ts'
+import { checkConsistent, valuesIn } from './log-check.ts'
+import type { Booted, Machine } from './machine.ts'
 
 export const id = { topic: 'pets', partition: 0 }
 export const DIRECTORY = '/data/pets-0'
@@ -41,12 +41,15 @@ export class LogWriter {
   log!: Log
   manager!: LogManager
   #records = 0
+  readonly machine: Machine
+  readonly config: LogConfig
+  readonly guarantee: (guaranteed: LogGuarantee) => void
 
-  constructor(
-    readonly machine: Machine,
-    readonly config: LogConfig,
-    readonly guarantee: (guaranteed: LogGuarantee) => void,
-  ) {}
+  constructor(machine: Machine, config: LogConfig, guarantee: (guaranteed: LogGuarantee) => void) {
+    this.machine = machine
+    this.config = config
+    this.guarantee = guarantee
+  }
 
   async boot(): Promise<void> {
     const { manager } = await this.machine.boot(this.config)

@@ -1,6 +1,6 @@
-import type { Scenario } from './crash-points.js'
-import { type LogGuarantee, type LogWriter, logScenario } from './log-scenario.js'
-import { MAINTENANCE_MS } from './machine.js'
+import type { Scenario } from './crash-points.ts'
+import { type LogGuarantee, type LogWriter, logScenario } from './log-scenario.ts'
+import { MAINTENANCE_MS } from './machine.ts'
 
 const SEGMENT_BYTES = 330
 

@@ -1,16 +1,16 @@
-import { seededRandom } from '../../../src/env/random.js'
-import type { CrashModel } from '../../../src/env/simulated/crash-model.js'
-import type { Clocks } from '../../../src/env/time/clock.js'
-import { VirtualClock } from '../../../src/env/time/virtual-clock.js'
-import { DEFAULT_CLEANER_CONFIG } from '../../../src/storage/cleaner/cleaner-config.js'
-import { openLogManager } from '../../../src/storage/directories/disk-log-manager.js'
-import type { LogManager } from '../../../src/storage/directories/log-manager.js'
-import type { Log } from '../../../src/storage/log/log.js'
-import type { LogConfig } from '../../../src/storage/log/log-config.js'
-import { ProcessClock } from '../../support/process-clock.js'
-import { managerOptions, START_MS } from '../../support/storage/storage-fixture.js'
-import type { DiskChange, DiskImage } from './disk-image.js'
-import { RecordedDisk } from './recorded-disk.js'
+import { seededRandom } from '../../../src/env/random.ts'
+import type { CrashModel } from '../../../src/env/simulated/crash-model.ts'
+import type { Clocks } from '../../../src/env/time/clock.ts'
+import { VirtualClock } from '../../../src/env/time/virtual-clock.ts'
+import { DEFAULT_CLEANER_CONFIG } from '../../../src/storage/cleaner/cleaner-config.ts'
+import { openLogManager } from '../../../src/storage/directories/disk-log-manager.ts'
+import type { LogManager } from '../../../src/storage/directories/log-manager.ts'
+import type { Log } from '../../../src/storage/log/log.ts'
+import type { LogConfig } from '../../../src/storage/log/log-config.ts'
+import { ProcessClock } from '../../support/process-clock.ts'
+import { managerOptions, START_MS } from '../../support/storage/storage-fixture.ts'
+import type { DiskChange, DiskImage } from './disk-image.ts'
+import { RecordedDisk } from './recorded-disk.ts'
 
 /** The interval of cleaning and checkpointing. */
 export const MAINTENANCE_MS = 60_000
@@ -22,11 +22,13 @@ export class Machine {
   readonly clock = new VirtualClock(START_MS)
   #process: ProcessClock | undefined
   #disk: RecordedDisk | undefined
+  private readonly image: DiskImage
+  private readonly onChange: (change: DiskChange) => void
 
-  constructor(
-    private readonly image: DiskImage,
-    private readonly onChange: (change: DiskChange) => void = () => {},
-  ) {}
+  constructor(image: DiskImage, onChange: (change: DiskChange) => void = () => {}) {
+    this.image = image
+    this.onChange = onChange
+  }
 
   /** Starts a new process. The previous one must have been stopped. */
   start(): { readonly disk: RecordedDisk; readonly clocks: Clocks } {

@@ -1,18 +1,18 @@
-import { silentLogger } from '../../../src/env/logger.js'
-import { seededRandom } from '../../../src/env/random.js'
-import type { CrashModel } from '../../../src/env/simulated/crash-model.js'
-import { METADATA_TOPIC } from '../../../src/protocol/metadata-topic.js'
+import { silentLogger } from '../../../src/env/logger.ts'
+import { seededRandom } from '../../../src/env/random.ts'
+import type { CrashModel } from '../../../src/env/simulated/crash-model.ts'
+import { METADATA_TOPIC } from '../../../src/protocol/metadata-topic.ts'
 import type {
   CommittedBatch,
   LeaderAndEpoch,
   RaftListener,
   Snapshot,
-} from '../../../src/raft/client.js'
-import type { RaftDriver } from '../../../src/raft/driver.js'
-import { METADATA_DIRECTORY, metadataLogConfig, openQuorum } from '../../../src/raft/quorum.js'
-import { logConfig } from '../../support/storage/storage-fixture.js'
-import type { Scenario } from './crash-points.js'
-import type { Machine } from './machine.js'
+} from '../../../src/raft/client.ts'
+import type { RaftDriver } from '../../../src/raft/driver.ts'
+import { METADATA_DIRECTORY, metadataLogConfig, openQuorum } from '../../../src/raft/quorum.ts'
+import { logConfig } from '../../support/storage/storage-fixture.ts'
+import type { Scenario } from './crash-points.ts'
+import type { Machine } from './machine.ts'
 
 const NODE_ID = 1
 const config = metadataLogConfig({ segmentBytes: 400, segmentMs: Number.MAX_SAFE_INTEGER })
@@ -33,11 +33,12 @@ class State implements RaftListener {
   records: string[] = []
   leader: LeaderAndEpoch = { leaderId: -1, epoch: 0 }
   #lastTimestamp = 0
+  readonly driver: RaftDriver
+  private readonly onChange: (state: State) => void
 
-  constructor(
-    readonly driver: RaftDriver,
-    private readonly onChange: (state: State) => void = () => {},
-  ) {
+  constructor(driver: RaftDriver, onChange: (state: State) => void = () => {}) {
+    this.driver = driver
+    this.onChange = onChange
     driver.register(this)
   }
 

@@ -8,11 +8,11 @@ import {
   type DiskReadCallback,
   type DiskSpace,
   type DiskStat,
-} from '../../../src/env/disk/disk.js'
-import type { SimulatedFile } from '../../../src/env/simulated/simulated-file.js'
-import { parentOf } from '../../../src/env/simulated/simulated-namespace.js'
-import type { Clock } from '../../../src/env/time/clock.js'
-import type { DiskChange, DiskImage } from './disk-image.js'
+} from '../../../src/env/disk/disk.ts'
+import type { SimulatedFile } from '../../../src/env/simulated/simulated-file.ts'
+import { parentOf } from '../../../src/env/simulated/simulated-namespace.ts'
+import type { Clock } from '../../../src/env/time/clock.ts'
+import type { DiskChange, DiskImage } from './disk-image.ts'
 
 /** The duration of an asynchronous operation. */
 const OPERATION_MS = 1
@@ -24,12 +24,15 @@ const OPERATION_MS = 1
 export class RecordedDisk implements Disk {
   readonly #replacements = new Map<string, (() => void)[]>()
   #ended = false
+  private readonly image: DiskImage
+  private readonly clock: Clock
+  private readonly onChange: (change: DiskChange) => void
 
-  constructor(
-    private readonly image: DiskImage,
-    private readonly clock: Clock,
-    private readonly onChange: (change: DiskChange) => void,
-  ) {}
+  constructor(image: DiskImage, clock: Clock, onChange: (change: DiskChange) => void) {
+    this.image = image
+    this.clock = clock
+    this.onChange = onChange
+  }
 
   /** Simulates process exit: later changes fail and pending callbacks never run. */
   end(): void {
@@ -205,12 +208,17 @@ export class RecordedDisk implements Disk {
 }
 
 class RecordedFile implements DiskFile {
-  constructor(
-    readonly path: string,
-    private readonly number: number,
-    private readonly file: SimulatedFile,
-    private readonly disk: RecordedDisk,
-  ) {}
+  readonly path: string
+  private readonly number: number
+  private readonly file: SimulatedFile
+  private readonly disk: RecordedDisk
+
+  constructor(path: string, number: number, file: SimulatedFile, disk: RecordedDisk) {
+    this.path = path
+    this.number = number
+    this.file = file
+    this.disk = disk
+  }
 
   get length(): number {
     return this.file.length

@@ -1,9 +1,9 @@
-import { compactionScenario } from './compaction-scenario.js'
-import { crashEverywhere, type Scenario } from './crash-points.js'
-import { deletionScenario } from './deletion-scenario.js'
-import { logScenarios } from './log-scenarios.js'
-import { metadataScenario } from './metadata-scenario.js'
-import { moveScenario } from './move-scenario.js'
+import { compactionScenario } from './compaction-scenario.ts'
+import { crashEverywhere, type Scenario } from './crash-points.ts'
+import { deletionScenario } from './deletion-scenario.ts'
+import { logScenarios } from './log-scenarios.ts'
+import { metadataScenario } from './metadata-scenario.ts'
+import { moveScenario } from './move-scenario.ts'
 
 type Crashes = ReturnType<typeof crashEverywhere>
 

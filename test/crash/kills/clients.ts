@@ -1,21 +1,21 @@
 import assert, { AssertionError } from 'node:assert/strict'
 import { setTimeout as sleep } from 'node:timers/promises'
 import kafkajs from 'kafkajs'
-import type { Random } from '../../../src/env/random.js'
-import { ApiKey } from '../../../src/protocol/api-keys.js'
-import { ErrorCode } from '../../../src/protocol/errors.js'
+import type { Random } from '../../../src/env/random.ts'
+import { ApiKey } from '../../../src/protocol/api-keys.ts'
+import { ErrorCode } from '../../../src/protocol/errors.ts'
 import {
   batchesOf,
   batchSize,
   isChecksumValid,
   type LogRecord,
   nextOffset,
-} from '../../../src/protocol/records/index.js'
-import type { Cluster } from '../../support/chaos/cluster.js'
-import { type AbortedTransaction, dataOf } from '../../support/requests/partition-log.js'
-import type { Body } from '../../support/requests/session.js'
-import { request } from '../../support/samsa-command.js'
-import { type CommittedRead, type PartitionModel, Transaction } from './model.js'
+} from '../../../src/protocol/records/index.ts'
+import type { Cluster } from '../../support/chaos/cluster.ts'
+import { type AbortedTransaction, dataOf } from '../../support/requests/partition-log.ts'
+import type { Body } from '../../support/requests/session.ts'
+import { request } from '../../support/samsa-command.ts'
+import { type CommittedRead, type PartitionModel, Transaction } from './model.ts'
 
 /** The replica id that allows ListOffsets on a follower. */
 const DEBUGGING_REPLICA_ID = -2
@@ -27,12 +27,14 @@ export class TransactionalProducer {
   readonly counts = { committed: 0, aborted: 0, failed: 0 }
   readonly #random: Random
   #sequence = 0
+  readonly transactionalId: string
+  private readonly cluster: Cluster
+  private readonly models: readonly PartitionModel[]
 
-  constructor(
-    readonly transactionalId: string,
-    private readonly cluster: Cluster,
-    private readonly models: readonly PartitionModel[],
-  ) {
+  constructor(transactionalId: string, cluster: Cluster, models: readonly PartitionModel[]) {
+    this.transactionalId = transactionalId
+    this.cluster = cluster
+    this.models = models
     this.#random = cluster.fork()
   }
 

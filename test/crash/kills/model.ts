@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import type { LogRecord } from '../../../src/protocol/records/index.js'
+import type { LogRecord } from '../../../src/protocol/records/index.ts'
 
 const RETENTION_MS = 15_000
 const SMALL_SEGMENTS = { 'internal.segment.bytes': '16384', 'file.delete.delay.ms': '1000' }
@@ -24,8 +24,11 @@ type Outcome = 'committed' | 'aborted'
 export class Transaction {
   isCommitRequested = false
   outcome: Outcome | undefined
+  readonly name: string
 
-  constructor(readonly name: string) {}
+  constructor(name: string) {
+    this.name = name
+  }
 
   get mayBeCommitted(): boolean {
     return this.isCommitRequested && this.outcome !== 'aborted'
@@ -58,8 +61,11 @@ export class PartitionModel {
   /** The offset after the last acknowledged record. */
   endOffset = 0
   readonly #records = new Map<number, AcknowledgedRecord>()
+  readonly topic: Topic
 
-  constructor(readonly topic: Topic) {}
+  constructor(topic: Topic) {
+    this.topic = topic
+  }
 
   acknowledge(offset: number, record: AcknowledgedRecord): void {
     assert(!this.#records.has(offset), `Offset ${offset} of ${this.topic} was acknowledged twice`)

@@ -7,8 +7,8 @@ import {
   partitionLeaderEpoch,
   producerId,
   recordsOf,
-} from '../../../src/protocol/records/index.js'
-import { splitBatches } from './clients.js'
+} from '../../../src/protocol/records/index.ts'
+import { splitBatches } from './clients.ts'
 
 /**
  * Compares the files of a partition's stopped replicas. Each replica applies retention and compaction

@@ -1,5 +1,5 @@
 import t from 'tap'
-import { crashSchemaLog } from './truncated-log.js'
+import { crashSchemaLog } from './truncated-log.ts'
 
 /** Tests one in this many crash points. The soak run tests all of them. */
 const STRIDE = 97

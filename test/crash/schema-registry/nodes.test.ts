@@ -1,9 +1,9 @@
 import t from 'tap'
-import type { MetadataResponse } from '../../../src/protocol/schema/metadata.js'
-import { NODES, NodeProcesses } from '../../support/node-processes.js'
-import { request as sendRequest } from '../../support/samsa-command.js'
-import { temporaryDirectory } from '../../support/teardown.js'
-import { until } from '../../support/until.js'
+import type { MetadataResponse } from '../../../src/protocol/schema/metadata.ts'
+import { NODES, NodeProcesses } from '../../support/node-processes.ts'
+import { request as sendRequest } from '../../support/samsa-command.ts'
+import { temporaryDirectory } from '../../support/teardown.ts'
+import { until } from '../../support/until.ts'
 
 const TYPE = 'application/vnd.schemaregistry.v1+json'
 const METADATA = 3

@@ -1,9 +1,9 @@
 import { cpSync, mkdtempSync, rmSync, statSync, truncateSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { BrokerParts } from '../../../src/tools/embedded/nodes/broker-parts.js'
-import type { SchemaRegistry } from '../../../src/tools/schema-registry/registry.js'
-import { fields, registryOn } from '../../support/schema-registry/started-registry.js'
+import { BrokerParts } from '../../../src/tools/embedded/nodes/broker-parts.ts'
+import type { SchemaRegistry } from '../../../src/tools/schema-registry/registry.ts'
+import { fields, registryOn } from '../../support/schema-registry/started-registry.ts'
 
 const LOG = join('_schemas-0', '00000000000000000000.log')
 

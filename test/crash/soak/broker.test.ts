@@ -1,7 +1,7 @@
 import t from 'tap'
-import { killInPhases, phases } from '../broker/kill-in-phases.js'
-import { killUnderLoad } from '../broker/kill-under-load.js'
-import { killInSharePhases, sharePhases } from '../broker/share-phases.js'
+import { killInPhases, phases } from '../broker/kill-in-phases.ts'
+import { killUnderLoad } from '../broker/kill-under-load.ts'
+import { killInSharePhases, sharePhases } from '../broker/share-phases.ts'
 
 /** The seed range. Override it with `SOAK_CRASH_SEEDS=from-to`. */
 const [from = 1_001, to = 1_020] = (process.env.SOAK_CRASH_SEEDS ?? '')

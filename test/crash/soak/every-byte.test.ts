@@ -1,7 +1,7 @@
 import t from 'tap'
-import { crashCoordinatorLogs } from '../broker/truncated-logs.js'
-import { scenarios } from '../every-byte/scenarios.js'
-import { crashSchemaLog } from '../schema-registry/truncated-log.js'
+import { crashCoordinatorLogs } from '../broker/truncated-logs.ts'
+import { scenarios } from '../every-byte/scenarios.ts'
+import { crashSchemaLog } from '../schema-registry/truncated-log.ts'
 
 for (const scenario of scenarios) {
   t.test(`a crash at every byte: ${scenario.name}`, async (t) => {

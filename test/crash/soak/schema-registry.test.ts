@@ -1,8 +1,8 @@
 import t from 'tap'
-import { tryPairs as tryJsonSchemas } from '../../support/schema-registry/json/pairs.js'
-import { tryPairs as tryProtobuf } from '../../support/schema-registry/protobuf/pairs.js'
-import { tryBodies } from '../../support/schema-registry/random-bodies.js'
-import { RegistryFixture } from '../../support/schema-registry/registry-fixture.js'
+import { tryPairs as tryJsonSchemas } from '../../support/schema-registry/json/pairs.ts'
+import { tryPairs as tryProtobuf } from '../../support/schema-registry/protobuf/pairs.ts'
+import { tryBodies } from '../../support/schema-registry/random-bodies.ts'
+import { RegistryFixture } from '../../support/schema-registry/registry-fixture.ts'
 
 t.test('10,000 compatible pairs of JSON Schemas', async (t) => {
   t.strictSame(tryJsonSchemas({ seed: 2_000_000, compatible: 10_000 }).counterexamples, [])

@@ -1,9 +1,9 @@
 // Usage: node clients.js NAME [ARGUMENT...]
 // The applications that the documented commands inspect. Each prints `ready`, and then stays connected.
 import { Kafka, logLevel } from 'kafkajs'
-import { FixtureClient } from '../../support/broker-fixture.js'
-import { ShareMember } from '../../support/share-member.js'
-import { WireClient } from '../../support/wire-client.js'
+import { FixtureClient } from '../../support/broker-fixture.ts'
+import { ShareMember } from '../../support/share-member.ts'
+import { WireClient } from '../../support/wire-client.ts'
 
 const RELEASE = 2
 const brokers = ['localhost:9092']

@@ -1,6 +1,6 @@
 // Finds the commands in the documentation.
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
-import { manualPages, snippetsOf } from '../../support/doc-snippets.js'
+import { manualPages, snippetsOf } from '../../support/doc-snippets.ts'
 
 /** Commands that run in order, in one sandbox. */
 export interface Example {

@@ -5,7 +5,7 @@ import {
   Kafka as Original,
   type ProducerConfig,
 } from 'kafkajs'
-import { registerCleanup } from './cleanups.js'
+import { registerCleanup } from './cleanups.ts'
 
 export class Kafka extends Original {
   override producer(config?: ProducerConfig) {

@@ -7,10 +7,10 @@ import {
   type RunningCluster,
   startBroker as start,
   startCluster as startRealCluster,
-} from '../../../src/index.js'
-import { registerCleanup, runCleanups } from './cleanups.js'
+} from '../../../src/index.ts'
+import { registerCleanup, runCleanups } from './cleanups.ts'
 
-export * from '../../../src/index.js'
+export * from '../../../src/index.ts'
 
 export async function startBroker(options?: BrokerOptions): Promise<RunningBroker> {
   return trackBrokers(await start(options))

@@ -1,8 +1,8 @@
 // Follows every remedy in a single broker's errors about its directories.
 import fs from 'node:fs'
 import t, { type Test } from 'tap'
-import { startBroker } from '../../../src/index.js'
-import { follow, SEED, Workspace } from './workspace.js'
+import { startBroker } from '../../../src/index.ts'
+import { follow, SEED, Workspace } from './workspace.ts'
 
 const dirs = (names: string) => `--port 0 --set log.dirs=${names}`
 const START = dirs('A,B')

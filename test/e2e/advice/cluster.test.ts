@@ -1,8 +1,8 @@
 // Follows every remedy in the errors about the directory of `samsa start --brokers`.
 import fs from 'node:fs'
 import t, { type Test } from 'tap'
-import { CONTROLLER, moveMetadataCopiesAway, storedCluster } from './stored-cluster.js'
-import { addressOf, follow, Workspace } from './workspace.js'
+import { CONTROLLER, moveMetadataCopiesAway, storedCluster } from './stored-cluster.ts'
+import { addressOf, follow, Workspace } from './workspace.ts'
 
 const stored = await storedCluster(t)
 

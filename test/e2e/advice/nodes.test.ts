@@ -1,9 +1,9 @@
 // Follows the remedies that apply only to nodes that are started separately.
 import t from 'tap'
-import { freePort } from '../../support/ports.js'
-import { until } from '../../support/until.js'
-import { CONTROLLER, moveMetadataCopiesAway, storedCluster } from './stored-cluster.js'
-import { addressOf, follow, TIMEOUT_MS, Workspace } from './workspace.js'
+import { freePort } from '../../support/ports.ts'
+import { until } from '../../support/until.ts'
+import { CONTROLLER, moveMetadataCopiesAway, storedCluster } from './stored-cluster.ts'
+import { addressOf, follow, TIMEOUT_MS, Workspace } from './workspace.ts'
 
 const stored = await storedCluster(t)
 

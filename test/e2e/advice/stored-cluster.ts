@@ -1,6 +1,6 @@
 import type { Test } from 'tap'
-import { startCluster } from '../../../src/index.js'
-import { SEED, Workspace } from './workspace.js'
+import { startCluster } from '../../../src/index.ts'
+import { SEED, Workspace } from './workspace.ts'
 
 export const CONTROLLER = 'data/controller-3000'
 

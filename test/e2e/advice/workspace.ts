@@ -1,9 +1,9 @@
 import fs from 'node:fs'
 import { join } from 'node:path'
 import type { Test } from 'tap'
-import { Samsa, samsa } from '../../support/samsa-command.js'
-import { temporaryDirectory } from '../../support/teardown.js'
-import { until } from '../../support/until.js'
+import { Samsa, samsa } from '../../support/samsa-command.ts'
+import { temporaryDirectory } from '../../support/teardown.ts'
+import { until } from '../../support/until.ts'
 
 export const TIMEOUT_MS = 90_000
 /** The topic `orders`, with `a` in partition 0 and `b` in partition 1. */
@@ -19,12 +19,11 @@ export const SEED = {
 /** A user's working directory. Command lines are split at spaces. */
 export class Workspace {
   readonly #directory: string
+  private readonly t: Test
 
   /** @param original a workspace whose files are copied */
-  constructor(
-    private readonly t: Test,
-    original?: Workspace,
-  ) {
+  constructor(t: Test, original?: Workspace) {
+    this.t = t
     this.#directory = temporaryDirectory(t)
     if (original)
       fs.cpSync(original.path(), this.path(), { recursive: true, verbatimSymlinks: true })

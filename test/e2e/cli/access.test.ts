@@ -11,12 +11,12 @@ import {
 } from 'node:fs'
 import { join } from 'node:path'
 import t, { type Test } from 'tap'
-import { parseProperties } from '../../../src/protocol/java/properties.js'
-import { freePort, freePorts } from '../../support/ports.js'
-import { run } from '../../support/run.js'
-import { MAIN, request, Samsa } from '../../support/samsa-command.js'
-import { temporaryDirectory } from '../../support/teardown.js'
-import { until } from '../../support/until.js'
+import { parseProperties } from '../../../src/protocol/java/properties.ts'
+import { freePort, freePorts } from '../../support/ports.ts'
+import { run } from '../../support/run.ts'
+import { MAIN, request, Samsa } from '../../support/samsa-command.ts'
+import { temporaryDirectory } from '../../support/teardown.ts'
+import { until } from '../../support/until.ts'
 
 const DELETE_TOPICS = 20
 const CLUSTER_ID = 'MkU3OEVBNTcwNTJENDM2Qg'

@@ -4,11 +4,11 @@ import { chmodSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from '
 import { join, resolve } from 'node:path'
 import t from 'tap'
 import { parse } from 'yaml'
-import { ApiKey } from '../../../src/protocol/api-keys.js'
-import { assertMatch } from '../../support/assert-match.js'
-import { MAIN, request } from '../../support/samsa-command.js'
-import { temporaryDirectory } from '../../support/teardown.js'
-import { until } from '../../support/until.js'
+import { ApiKey } from '../../../src/protocol/api-keys.ts'
+import { assertMatch } from '../../support/assert-match.ts'
+import { MAIN, request } from '../../support/samsa-command.ts'
+import { temporaryDirectory } from '../../support/teardown.ts'
+import { until } from '../../support/until.ts'
 
 interface Step {
   readonly id: string

@@ -1,12 +1,12 @@
 import fs from 'node:fs'
 import { join } from 'node:path'
 import t from 'tap'
-import { ApiKey } from '../../../src/protocol/api-keys.js'
-import { skipOnWindows } from '../../support/platform.js'
-import { request, Samsa, samsa } from '../../support/samsa-command.js'
-import { batchOf } from '../../support/storage/storage-fixture.js'
-import { temporaryDirectory } from '../../support/teardown.js'
-import { until } from '../../support/until.js'
+import { ApiKey } from '../../../src/protocol/api-keys.ts'
+import { skipOnWindows } from '../../support/platform.ts'
+import { request, Samsa, samsa } from '../../support/samsa-command.ts'
+import { batchOf } from '../../support/storage/storage-fixture.ts'
+import { temporaryDirectory } from '../../support/teardown.ts'
+import { until } from '../../support/until.ts'
 
 const START = ['start', '--port', '0', '--no-console', '--data-dir', 'data']
 const POSIX = skipOnWindows('needs signals, symbolic links and the removal of open files')

@@ -1,11 +1,11 @@
 import t from 'tap'
-import { ApiKey } from '../../../src/protocol/api-keys.js'
-import { containing } from '../../support/assert-match.js'
-import { childProcesses } from '../../support/child-processes.js'
-import { request, Samsa } from '../../support/samsa-command.js'
-import { temporaryDirectory } from '../../support/teardown.js'
-import { until } from '../../support/until.js'
-import { CommandLine } from './command-line.js'
+import { ApiKey } from '../../../src/protocol/api-keys.ts'
+import { containing } from '../../support/assert-match.ts'
+import { childProcesses } from '../../support/child-processes.ts'
+import { request, Samsa } from '../../support/samsa-command.ts'
+import { temporaryDirectory } from '../../support/teardown.ts'
+import { until } from '../../support/until.ts'
+import { CommandLine } from './command-line.ts'
 
 const TOPIC = 'orders'
 

@@ -1,7 +1,7 @@
 import { type ChildProcess, fork } from 'node:child_process'
 import { once } from 'node:events'
 import { fileURLToPath } from 'node:url'
-import type { Teardown } from '../../support/teardown.js'
+import type { Teardown } from '../../support/teardown.ts'
 
 /** The result of a command. */
 export interface CommandResult {

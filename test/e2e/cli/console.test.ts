@@ -2,11 +2,11 @@ import { existsSync, readdirSync, readFileSync, statSync, writeFileSync } from '
 import { join } from 'node:path'
 import { Kafka, logLevel } from 'kafkajs'
 import t from 'tap'
-import { isAlive } from '../../../src/env/process/processes.js'
-import { assertMatch } from '../../support/assert-match.js'
-import { Samsa } from '../../support/samsa-command.js'
-import { temporaryDirectory } from '../../support/teardown.js'
-import { until } from '../../support/until.js'
+import { isAlive } from '../../../src/env/process/processes.ts'
+import { assertMatch } from '../../support/assert-match.ts'
+import { Samsa } from '../../support/samsa-command.ts'
+import { temporaryDirectory } from '../../support/teardown.ts'
+import { until } from '../../support/until.ts'
 
 const CONSOLE = /^its console is at (http:\/\/127\.0\.0\.1:\d+)\/console\/$/m
 

@@ -1,9 +1,9 @@
 import t from 'tap'
-import { freePorts } from '../../support/ports.js'
-import { run } from '../../support/run.js'
-import { Samsa } from '../../support/samsa-command.js'
-import { temporaryDirectory } from '../../support/teardown.js'
-import { until } from '../../support/until.js'
+import { freePorts } from '../../support/ports.ts'
+import { run } from '../../support/run.ts'
+import { Samsa } from '../../support/samsa-command.ts'
+import { temporaryDirectory } from '../../support/teardown.ts'
+import { until } from '../../support/until.ts'
 
 const IMAGE = 'docker/image/usr/local'
 const SIGTERM_EXIT_CODE = 143

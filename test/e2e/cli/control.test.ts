@@ -1,12 +1,12 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t from 'tap'
-import { ApiKey } from '../../../src/protocol/api-keys.js'
-import { assertMatch } from '../../support/assert-match.js'
-import { request, Samsa, samsa } from '../../support/samsa-command.js'
-import { temporaryDirectory } from '../../support/teardown.js'
-import { until } from '../../support/until.js'
-import { CommandLine } from './command-line.js'
+import { ApiKey } from '../../../src/protocol/api-keys.ts'
+import { assertMatch } from '../../support/assert-match.ts'
+import { request, Samsa, samsa } from '../../support/samsa-command.ts'
+import { temporaryDirectory } from '../../support/teardown.ts'
+import { until } from '../../support/until.ts'
+import { CommandLine } from './command-line.ts'
 
 const CONTROL = /^its control API is at (http:\/\/127\.0\.0\.1:\d+)$/m
 

@@ -1,11 +1,11 @@
 import { join } from 'node:path'
 import t from 'tap'
-import { ApiKey } from '../../../src/protocol/api-keys.js'
-import { type ErrorCode, errorName } from '../../../src/protocol/errors.js'
-import { freePort } from '../../support/ports.js'
-import { request, Samsa } from '../../support/samsa-command.js'
-import { temporaryDirectory } from '../../support/teardown.js'
-import { until } from '../../support/until.js'
+import { ApiKey } from '../../../src/protocol/api-keys.ts'
+import { type ErrorCode, errorName } from '../../../src/protocol/errors.ts'
+import { freePort } from '../../support/ports.ts'
+import { request, Samsa } from '../../support/samsa-command.ts'
+import { temporaryDirectory } from '../../support/teardown.ts'
+import { until } from '../../support/until.ts'
 
 const CORDONED = 'cordoned.log.dirs'
 const BROKER = 4

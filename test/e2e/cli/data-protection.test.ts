@@ -2,11 +2,11 @@
 import { existsSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t, { type Test } from 'tap'
-import { startBroker, startCluster } from '../../../src/index.js'
-import { findProjectData } from '../../../src/tools/cli/discovery/project-discovery.js'
-import { skipOnWindows } from '../../support/platform.js'
-import { Samsa, samsa } from '../../support/samsa-command.js'
-import { temporaryDirectory } from '../../support/teardown.js'
+import { startBroker, startCluster } from '../../../src/index.ts'
+import { findProjectData } from '../../../src/tools/cli/discovery/project-discovery.ts'
+import { skipOnWindows } from '../../support/platform.ts'
+import { Samsa, samsa } from '../../support/samsa-command.ts'
+import { temporaryDirectory } from '../../support/teardown.ts'
 
 const POSIX = skipOnWindows('it has no file modes')
 const HIDDEN = { isHidden: true, mode: 0o755 }

@@ -1,10 +1,10 @@
 import t from 'tap'
-import { ApiKey } from '../../../src/protocol/api-keys.js'
-import type { MetadataResponse } from '../../../src/protocol/schema/metadata.js'
-import { assertMatch } from '../../support/assert-match.js'
-import { skipUnlessLinux } from '../../support/platform.js'
-import { request, Samsa, samsa } from '../../support/samsa-command.js'
-import { temporaryDirectory } from '../../support/teardown.js'
+import { ApiKey } from '../../../src/protocol/api-keys.ts'
+import type { MetadataResponse } from '../../../src/protocol/schema/metadata.ts'
+import { assertMatch } from '../../support/assert-match.ts'
+import { skipUnlessLinux } from '../../support/platform.ts'
+import { request, Samsa, samsa } from '../../support/samsa-command.ts'
+import { temporaryDirectory } from '../../support/teardown.ts'
 
 const metadata = async (port: number, host?: string) =>
   (await request(port, ApiKey.Metadata, 4, { topics: null }, host)) as MetadataResponse

@@ -2,10 +2,10 @@ import { rmSync, writeFileSync } from 'node:fs'
 import { get } from 'node:http'
 import { join } from 'node:path'
 import t, { type Test } from 'tap'
-import { ApiKey } from '../../../src/protocol/api-keys.js'
-import { directoryWith } from '../../support/files.js'
-import { freePorts } from '../../support/ports.js'
-import { request, Samsa } from '../../support/samsa-command.js'
+import { ApiKey } from '../../../src/protocol/api-keys.ts'
+import { directoryWith } from '../../support/files.ts'
+import { freePorts } from '../../support/ports.ts'
+import { request, Samsa } from '../../support/samsa-command.ts'
 
 /** While the file `remote` exists, the machine has no interfaces, so that every peer seems to be another machine. */
 const PRELOAD = `

@@ -1,14 +1,14 @@
 import { readFileSync } from 'node:fs'
 import t from 'tap'
-import { ApiKey } from '../../../src/protocol/api-keys.js'
-import { assertMatch } from '../../support/assert-match.js'
-import { skipUnlessLinux } from '../../support/platform.js'
-import { freePorts } from '../../support/ports.js'
-import { run } from '../../support/run.js'
-import { MAIN, request, Samsa } from '../../support/samsa-command.js'
-import { temporaryDirectory } from '../../support/teardown.js'
-import { WireClient } from '../../support/wire-client.js'
-import { CommandLine } from './command-line.js'
+import { ApiKey } from '../../../src/protocol/api-keys.ts'
+import { assertMatch } from '../../support/assert-match.ts'
+import { skipUnlessLinux } from '../../support/platform.ts'
+import { freePorts } from '../../support/ports.ts'
+import { run } from '../../support/run.ts'
+import { MAIN, request, Samsa } from '../../support/samsa-command.ts'
+import { temporaryDirectory } from '../../support/teardown.ts'
+import { WireClient } from '../../support/wire-client.ts'
+import { CommandLine } from './command-line.ts'
 
 const directory = temporaryDirectory(t)
 const state = { XDG_STATE_HOME: directory }

@@ -3,11 +3,11 @@ import { once } from 'node:events'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t from 'tap'
-import { isAlive } from '../../../src/env/process/processes.js'
-import { MAIN, Samsa, samsa } from '../../support/samsa-command.js'
-import { temporaryDirectory } from '../../support/teardown.js'
-import { until } from '../../support/until.js'
-import { CommandLine } from './command-line.js'
+import { isAlive } from '../../../src/env/process/processes.ts'
+import { MAIN, Samsa, samsa } from '../../support/samsa-command.ts'
+import { temporaryDirectory } from '../../support/teardown.ts'
+import { until } from '../../support/until.ts'
+import { CommandLine } from './command-line.ts'
 
 t.test('a broker runs in the background', async (t) => {
   const directory = temporaryDirectory(t)

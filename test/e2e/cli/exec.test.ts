@@ -10,13 +10,13 @@ import {
 } from 'node:fs'
 import { join, resolve } from 'node:path'
 import t, { type Test } from 'tap'
-import { isAlive } from '../../../src/env/process/processes.js'
-import { skipUnlessLinux } from '../../support/platform.js'
-import { freePort } from '../../support/ports.js'
-import { type RunOptions, run } from '../../support/run.js'
-import { MAIN } from '../../support/samsa-command.js'
-import { temporaryDirectory } from '../../support/teardown.js'
-import { until } from '../../support/until.js'
+import { isAlive } from '../../../src/env/process/processes.ts'
+import { skipUnlessLinux } from '../../support/platform.ts'
+import { freePort } from '../../support/ports.ts'
+import { type RunOptions, run } from '../../support/run.ts'
+import { MAIN } from '../../support/samsa-command.ts'
+import { temporaryDirectory } from '../../support/teardown.ts'
+import { until } from '../../support/until.ts'
 
 const NO_CLIENT = /no Kafka client connected/
 const SAMSA = `'${process.execPath}' '${MAIN}'`

@@ -1,11 +1,11 @@
 import fs from 'node:fs'
 import { join } from 'node:path'
 import t, { type Test } from 'tap'
-import { startBroker } from '../../../src/index.js'
-import { directoryWith } from '../../support/files.js'
-import { skipUnlessLinux } from '../../support/platform.js'
-import { Samsa } from '../../support/samsa-command.js'
-import { until } from '../../support/until.js'
+import { startBroker } from '../../../src/index.ts'
+import { directoryWith } from '../../support/files.ts'
+import { skipUnlessLinux } from '../../support/platform.ts'
+import { Samsa } from '../../support/samsa-command.ts'
+import { until } from '../../support/until.ts'
 
 const LINUX = skipUnlessLinux('needs bash and signals')
 const PREVIOUS = 'previous\n'

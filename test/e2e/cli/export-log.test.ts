@@ -1,9 +1,9 @@
 import fs from 'node:fs'
 import { join } from 'node:path'
 import t from 'tap'
-import { startBroker } from '../../../src/index.js'
-import { samsa } from '../../support/samsa-command.js'
-import { temporaryDirectory } from '../../support/teardown.js'
+import { startBroker } from '../../../src/index.ts'
+import { samsa } from '../../support/samsa-command.ts'
+import { temporaryDirectory } from '../../support/teardown.ts'
 
 t.test('decode --export prints the committed records of a log, or nothing', async (t) => {
   const directory = temporaryDirectory(t)

@@ -1,10 +1,10 @@
 import { statSync } from 'node:fs'
 import { join } from 'node:path'
 import t from 'tap'
-import { startBroker } from '../../../src/index.js'
-import { skipUnlessLinux } from '../../support/platform.js'
-import { Samsa } from '../../support/samsa-command.js'
-import { temporaryDirectory } from '../../support/teardown.js'
+import { startBroker } from '../../../src/index.ts'
+import { skipUnlessLinux } from '../../support/platform.ts'
+import { Samsa } from '../../support/samsa-command.ts'
+import { temporaryDirectory } from '../../support/teardown.ts'
 
 t.test(
   'only a closed pipe ends a command quietly',

@@ -1,4 +1,4 @@
 import t from 'tap'
-import { testHostileClients } from './hostile-security.js'
+import { testHostileClients } from './hostile-security.ts'
 
 testHostileClients(t, 0.1)

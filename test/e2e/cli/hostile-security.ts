@@ -3,18 +3,18 @@ import { once } from 'node:events'
 import { createServer, type Socket } from 'node:net'
 import { connect as connectTls } from 'node:tls'
 import type { Test as Tap } from 'tap'
-import { systemRandom } from '../../../src/env/random.js'
-import { FrameReader } from '../../../src/network/frame-reader.js'
-import { ApiKey } from '../../../src/protocol/api-keys.js'
-import { apis } from '../../../src/protocol/apis.js'
-import { encode } from '../../../src/protocol/codec/index.js'
-import { Authority } from '../../../src/security/authority/authority.js'
-import { scramClient } from '../../../src/security/sasl/scram/client.js'
-import { saltedPassword } from '../../../src/security/sasl/scram/formulas.js'
-import { ScramMechanism } from '../../../src/security/sasl/scram/mechanism.js'
-import { freePort } from '../../support/ports.js'
-import { until } from '../../support/until.js'
-import { type RequestOutcome, WireClient } from '../../support/wire-client.js'
+import { systemRandom } from '../../../src/env/random.ts'
+import { FrameReader } from '../../../src/network/frame-reader.ts'
+import { ApiKey } from '../../../src/protocol/api-keys.ts'
+import { apis } from '../../../src/protocol/apis.ts'
+import { encode } from '../../../src/protocol/codec/index.ts'
+import { Authority } from '../../../src/security/authority/authority.ts'
+import { scramClient } from '../../../src/security/sasl/scram/client.ts'
+import { saltedPassword } from '../../../src/security/sasl/scram/formulas.ts'
+import { ScramMechanism } from '../../../src/security/sasl/scram/mechanism.ts'
+import { freePort } from '../../support/ports.ts'
+import { until } from '../../support/until.ts'
+import { type RequestOutcome, WireClient } from '../../support/wire-client.ts'
 import {
   assertSurvives,
   MEGABYTE,
@@ -22,7 +22,7 @@ import {
   sizeOnly,
   waitForDrain,
   withHeader,
-} from './hostile.js'
+} from './hostile.ts'
 
 const CONCURRENCY = 200
 const OVERSIZED_REQUESTS = 50

@@ -1,8 +1,8 @@
 import t from 'tap'
-import { seededRandom } from '../../../src/env/random.js'
-import { ApiKey } from '../../../src/protocol/api-keys.js'
-import { apis } from '../../../src/protocol/apis.js'
-import { frame } from '../../support/wire-client.js'
+import { seededRandom } from '../../../src/env/random.ts'
+import { ApiKey } from '../../../src/protocol/api-keys.ts'
+import { apis } from '../../../src/protocol/apis.ts'
+import { frame } from '../../support/wire-client.ts'
 import {
   assertSurvives,
   MEGABYTE,
@@ -10,7 +10,7 @@ import {
   sizeOnly,
   waitForDrain,
   withHeader,
-} from './hostile.js'
+} from './hostile.ts'
 
 const random = seededRandom(20_251_125)
 

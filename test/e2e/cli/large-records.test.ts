@@ -1,8 +1,8 @@
 import t from 'tap'
-import { ControlClient } from '../../../src/tools/cli/context/control-client.js'
-import { Samsa } from '../../support/samsa-command.js'
-import { temporaryDirectory } from '../../support/teardown.js'
-import { until } from '../../support/until.js'
+import { ControlClient } from '../../../src/tools/cli/context/control-client.ts'
+import { Samsa } from '../../support/samsa-command.ts'
+import { temporaryDirectory } from '../../support/teardown.ts'
+import { until } from '../../support/until.ts'
 
 const SMALL_HEAP = { NODE_OPTIONS: '--max-old-space-size=128 --max-semi-space-size=1' }
 

@@ -1,8 +1,8 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t from 'tap'
-import { Samsa } from '../../support/samsa-command.js'
-import { temporaryDirectory } from '../../support/teardown.js'
+import { Samsa } from '../../support/samsa-command.ts'
+import { temporaryDirectory } from '../../support/teardown.ts'
 
 t.test('a YAML seed that would exhaust the heap is rejected with advice', async (t) => {
   const directory = temporaryDirectory(t)

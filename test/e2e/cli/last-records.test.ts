@@ -1,7 +1,7 @@
 import t from 'tap'
-import { startBroker } from '../../../src/index.js'
-import { run } from '../../support/run.js'
-import { MAIN } from '../../support/samsa-command.js'
+import { startBroker } from '../../../src/index.ts'
+import { run } from '../../support/run.ts'
+import { MAIN } from '../../support/samsa-command.ts'
 
 const COUNT = 100
 

@@ -1,11 +1,11 @@
 // Starts the image's broker with the variables that other projects' launchers set, and free ports.
 
 import t from 'tap'
-import { freePorts } from '../../support/ports.js'
-import { Samsa } from '../../support/samsa-command.js'
-import { temporaryDirectory } from '../../support/teardown.js'
-import { until } from '../../support/until.js'
-import { CommandLine } from './command-line.js'
+import { freePorts } from '../../support/ports.ts'
+import { Samsa } from '../../support/samsa-command.ts'
+import { temporaryDirectory } from '../../support/teardown.ts'
+import { until } from '../../support/until.ts'
+import { CommandLine } from './command-line.ts'
 
 interface Launcher {
   /** The names omit `KAFKA_`. The first port is that of the clients. */

@@ -1,11 +1,11 @@
 import { realpathSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t from 'tap'
-import { containing } from '../../support/assert-match.js'
-import { skipOnWindows } from '../../support/platform.js'
-import { Samsa } from '../../support/samsa-command.js'
-import { type Teardown, temporaryDirectory } from '../../support/teardown.js'
-import { until } from '../../support/until.js'
+import { containing } from '../../support/assert-match.ts'
+import { skipOnWindows } from '../../support/platform.ts'
+import { Samsa } from '../../support/samsa-command.ts'
+import { type Teardown, temporaryDirectory } from '../../support/teardown.ts'
+import { until } from '../../support/until.ts'
 
 function setUp(t: Teardown) {
   const home = realpathSync(temporaryDirectory(t))

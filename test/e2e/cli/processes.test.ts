@@ -3,11 +3,11 @@ import { once } from 'node:events'
 import fs from 'node:fs'
 import { join } from 'node:path'
 import t from 'tap'
-import { isAlive } from '../../../src/env/process/processes.js'
-import { MAIN, Samsa } from '../../support/samsa-command.js'
-import { type Teardown, temporaryDirectory } from '../../support/teardown.js'
-import { until } from '../../support/until.js'
-import { CommandLine } from './command-line.js'
+import { isAlive } from '../../../src/env/process/processes.ts'
+import { MAIN, Samsa } from '../../support/samsa-command.ts'
+import { type Teardown, temporaryDirectory } from '../../support/teardown.ts'
+import { until } from '../../support/until.ts'
+import { CommandLine } from './command-line.ts'
 
 const SECURED = ['--memory', '--tls', '--user', 'alice:secret']
 const TEMPORARY_STATE = `samsa-${process.getuid?.() ?? 'state'}`

@@ -1,6 +1,6 @@
 // Child process of CommandLine. Runs the command for each argument list from its parent, and sends
 // back the exit code and output.
-import { runCommand } from '../../../src/tools/cli/command.js'
+import { runCommand } from '../../../src/tools/cli/command.ts'
 
 const exit = process.exit.bind(process)
 process.on('disconnect', () => exit())

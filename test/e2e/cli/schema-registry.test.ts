@@ -1,10 +1,10 @@
 import { get, type IncomingMessage } from 'node:http'
 import t from 'tap'
-import { containing } from '../../support/assert-match.js'
-import { skipUnlessLinux } from '../../support/platform.js'
-import { Samsa, samsa } from '../../support/samsa-command.js'
-import { temporaryDirectory } from '../../support/teardown.js'
-import { until } from '../../support/until.js'
+import { containing } from '../../support/assert-match.ts'
+import { skipUnlessLinux } from '../../support/platform.ts'
+import { Samsa, samsa } from '../../support/samsa-command.ts'
+import { temporaryDirectory } from '../../support/teardown.ts'
+import { until } from '../../support/until.ts'
 
 const REGISTRY = /^its schema registry is at (http:\/\/127\.0\.0\.1:\d+)$/m
 

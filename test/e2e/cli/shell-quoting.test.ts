@@ -2,11 +2,11 @@ import { execFileSync, spawnSync } from 'node:child_process'
 import { readdirSync } from 'node:fs'
 import * as fc from 'fast-check'
 import t from 'tap'
-import { commandText } from '../../../src/tools/diagnostics/diagnosis/rules/remedies/command.js'
-import { isPrintable, shellQuote } from '../../../src/util/shell-quote.js'
-import { shellWords } from '../../../src/util/shell-words.js'
-import { skipOnWindows } from '../../support/platform.js'
-import { temporaryDirectory } from '../../support/teardown.js'
+import { commandText } from '../../../src/tools/diagnostics/diagnosis/rules/remedies/command.ts'
+import { isPrintable, shellQuote } from '../../../src/util/shell-quote.ts'
+import { shellWords } from '../../../src/util/shell-words.ts'
+import { skipOnWindows } from '../../support/platform.ts'
+import { temporaryDirectory } from '../../support/teardown.ts'
 
 const SHELLS = { sh: [], bash: [], zsh: ['-f'], fish: ['--no-config'] }
 const PIECES = [...` '"\\\\$()&>;*?[]{},~=%#!|-aé\`\n\t\x1b\u202e`, '$(touch made)', 'self', 'ls']

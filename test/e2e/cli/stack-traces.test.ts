@@ -1,10 +1,10 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t, { type Test } from 'tap'
-import { containing } from '../../support/assert-match.js'
-import { Samsa } from '../../support/samsa-command.js'
-import { temporaryDirectory } from '../../support/teardown.js'
-import { until } from '../../support/until.js'
+import { containing } from '../../support/assert-match.ts'
+import { Samsa } from '../../support/samsa-command.ts'
+import { temporaryDirectory } from '../../support/teardown.ts'
+import { until } from '../../support/until.ts'
 
 /** Starts the packaged command in a process where `process.memoryUsage()` throws. */
 async function startFaultyBroker(t: Test): Promise<Samsa> {

@@ -1,12 +1,12 @@
 import { Kafka, logLevel } from 'kafkajs'
 import t from 'tap'
-import { ApiKey } from '../../../src/protocol/api-keys.js'
-import type { Body } from '../../support/requests/session.js'
-import { run } from '../../support/run.js'
-import { MAIN, Samsa } from '../../support/samsa-command.js'
-import { temporaryDirectory } from '../../support/teardown.js'
-import { until } from '../../support/until.js'
-import { WireClient } from '../../support/wire-client.js'
+import { ApiKey } from '../../../src/protocol/api-keys.ts'
+import type { Body } from '../../support/requests/session.ts'
+import { run } from '../../support/run.ts'
+import { MAIN, Samsa } from '../../support/samsa-command.ts'
+import { temporaryDirectory } from '../../support/teardown.ts'
+import { until } from '../../support/until.ts'
+import { WireClient } from '../../support/wire-client.ts'
 
 t.test(
   '--profile strict fails a careless client, but not the console tools',

@@ -1,9 +1,9 @@
 // The actions of the console's pages, by the route that each one calls.
 
 import type { Locator, Page } from 'playwright-core'
-import type { startBroker, startCluster } from '../../../src/index.js'
-import type { Teardown } from '../../support/teardown.js'
-import { joinBilling, kafkaOf, nextTransaction, openTransaction } from './scene.js'
+import type { startBroker, startCluster } from '../../../src/index.ts'
+import type { Teardown } from '../../support/teardown.ts'
+import { joinBilling, kafkaOf, nextTransaction, openTransaction } from './scene.ts'
 
 export interface Scene {
   readonly t: Teardown

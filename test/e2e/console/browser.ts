@@ -1,6 +1,6 @@
 import { type Browser, chromium, type Page } from 'playwright-core'
 import tap from 'tap'
-import type { Teardown } from '../../support/teardown.js'
+import type { Teardown } from '../../support/teardown.ts'
 
 const EXECUTABLE = process.env.SAMSA_TEST_CHROMIUM ?? '/usr/bin/chromium'
 const DISABLED_FEATURES = [

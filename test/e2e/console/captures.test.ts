@@ -1,8 +1,8 @@
 import { readFile } from 'node:fs/promises'
 import { Kafka } from 'kafkajs'
 import t from 'tap'
-import { startBroker } from '../../../src/index.js'
-import { closeBrowser, openPage } from './browser.js'
+import { startBroker } from '../../../src/index.ts'
+import { closeBrowser, openPage } from './browser.ts'
 
 t.after(closeBrowser)
 

@@ -3,10 +3,10 @@
 import { readFileSync } from 'node:fs'
 import type { Page } from 'playwright-core'
 import t, { type Test } from 'tap'
-import { startBroker, startCluster } from '../../../src/index.js'
-import { until } from '../../support/until.js'
-import { closeBrowser, openPage, screenshot } from './browser.js'
-import { kafkaOf, load, SEED } from './scene.js'
+import { startBroker, startCluster } from '../../../src/index.ts'
+import { until } from '../../support/until.ts'
+import { closeBrowser, openPage, screenshot } from './browser.ts'
+import { kafkaOf, load, SEED } from './scene.ts'
 
 t.teardown(closeBrowser)
 

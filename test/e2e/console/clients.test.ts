@@ -1,7 +1,7 @@
 import { Kafka } from 'kafkajs'
 import t from 'tap'
-import { startBroker } from '../../../src/index.js'
-import { closeBrowser, openPage, screenshot } from './browser.js'
+import { startBroker } from '../../../src/index.ts'
+import { closeBrowser, openPage, screenshot } from './browser.ts'
 
 t.teardown(closeBrowser)
 

@@ -1,8 +1,8 @@
 import { Kafka } from 'kafkajs'
 import t from 'tap'
-import { startBroker, startCluster } from '../../../src/index.js'
-import { until } from '../../support/until.js'
-import { closeBrowser, openPage } from './browser.js'
+import { startBroker, startCluster } from '../../../src/index.ts'
+import { until } from '../../support/until.ts'
+import { closeBrowser, openPage } from './browser.ts'
 
 t.teardown(closeBrowser)
 

@@ -1,8 +1,8 @@
 import type { Page } from 'playwright-core'
 import t from 'tap'
-import { type RunningBroker, startBroker } from '../../../src/index.js'
-import { assertMatch } from '../../support/assert-match.js'
-import { closeBrowser, openPage, screenshot } from './browser.js'
+import { type RunningBroker, startBroker } from '../../../src/index.ts'
+import { assertMatch } from '../../support/assert-match.ts'
+import { closeBrowser, openPage, screenshot } from './browser.ts'
 
 const ORDER = { type: 'record', name: 'Order', fields: [{ name: 'total', type: 'long' }] }
 const PROTO =

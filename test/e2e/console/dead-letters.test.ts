@@ -1,11 +1,11 @@
 import { randomBytes } from 'node:crypto'
 import type { Page } from 'playwright-core'
 import t from 'tap'
-import { startBroker } from '../../../src/index.js'
-import { assertMatch } from '../../support/assert-match.js'
-import { contentsOf, send, springHeaders } from '../../support/clients/dead-letters.js'
-import { clientOf, producerOf } from '../../support/clients/kafkajs.js'
-import { closeBrowser, openPage, screenshot } from './browser.js'
+import { startBroker } from '../../../src/index.ts'
+import { assertMatch } from '../../support/assert-match.ts'
+import { contentsOf, send, springHeaders } from '../../support/clients/dead-letters.ts'
+import { clientOf, producerOf } from '../../support/clients/kafkajs.ts'
+import { closeBrowser, openPage, screenshot } from './browser.ts'
 
 t.after(closeBrowser)
 

@@ -1,6 +1,6 @@
 import t from 'tap'
-import { startBroker } from '../../../src/index.js'
-import { closeBrowser, openPage, screenshot } from './browser.js'
+import { startBroker } from '../../../src/index.ts'
+import { closeBrowser, openPage, screenshot } from './browser.ts'
 
 t.teardown(closeBrowser)
 

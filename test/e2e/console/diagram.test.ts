@@ -2,11 +2,11 @@ import axe from 'axe-core'
 import { Kafka } from 'kafkajs'
 import type { Page } from 'playwright-core'
 import t, { type Test } from 'tap'
-import { startBroker, startCluster } from '../../../src/index.js'
-import { clientOf, producerOf, safeDisconnect } from '../../support/clients/kafkajs.js'
-import { until } from '../../support/until.js'
-import { closeBrowser, openPage, screenshot } from './browser.js'
-import { enter, hasFocus, tabTo } from './keys.js'
+import { startBroker, startCluster } from '../../../src/index.ts'
+import { clientOf, producerOf, safeDisconnect } from '../../support/clients/kafkajs.ts'
+import { until } from '../../support/until.ts'
+import { closeBrowser, openPage, screenshot } from './browser.ts'
+import { enter, hasFocus, tabTo } from './keys.ts'
 
 t.after(closeBrowser)
 

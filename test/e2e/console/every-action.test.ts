@@ -3,14 +3,14 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import type { Locator, Request } from 'playwright-core'
 import t, { type Test } from 'tap'
-import { startBroker, startCluster } from '../../../src/index.js'
-import { consoleRoutes } from '../../../src/tools/console/server/console-handler.js'
-import type { ProblemMonitor } from '../../../src/tools/diagnostics/diagnosis/report/monitor.js'
-import { controlRoutes } from '../../../src/tools/embedded/control/control-handler.js'
-import { withPrefix } from '../../../src/tools/http/route.js'
-import { ACTIONS, type Action, QUERIES } from './actions.js'
-import { closeBrowser, newPage } from './browser.js'
-import { load, rendered, SEED } from './scene.js'
+import { startBroker, startCluster } from '../../../src/index.ts'
+import { consoleRoutes } from '../../../src/tools/console/server/console-handler.ts'
+import type { ProblemMonitor } from '../../../src/tools/diagnostics/diagnosis/report/monitor.ts'
+import { controlRoutes } from '../../../src/tools/embedded/control/control-handler.ts'
+import { withPrefix } from '../../../src/tools/http/route.ts'
+import { ACTIONS, type Action, QUERIES } from './actions.ts'
+import { closeBrowser, newPage } from './browser.ts'
+import { load, rendered, SEED } from './scene.ts'
 
 t.teardown(closeBrowser)
 

@@ -3,10 +3,10 @@
 
 import type { Page, Request } from 'playwright-core'
 import t from 'tap'
-import { startCluster } from '../../../src/index.js'
-import { until } from '../../support/until.js'
-import { closeBrowser, newPage, screenshot } from './browser.js'
-import { kafkaOf, load, openTransaction, rendered, SEED } from './scene.js'
+import { startCluster } from '../../../src/index.ts'
+import { until } from '../../support/until.ts'
+import { closeBrowser, newPage, screenshot } from './browser.ts'
+import { kafkaOf, load, openTransaction, rendered, SEED } from './scene.ts'
 
 t.teardown(closeBrowser)
 

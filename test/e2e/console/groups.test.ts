@@ -1,10 +1,10 @@
 import { Kafka } from 'kafkajs'
 import t from 'tap'
-import { type RunningBroker, startBroker } from '../../../src/index.js'
-import { assertMatch } from '../../support/assert-match.js'
-import { run } from '../../support/run.js'
-import type { Teardown } from '../../support/teardown.js'
-import { closeBrowser, openPage } from './browser.js'
+import { type RunningBroker, startBroker } from '../../../src/index.ts'
+import { assertMatch } from '../../support/assert-match.ts'
+import { run } from '../../support/run.ts'
+import type { Teardown } from '../../support/teardown.ts'
+import { closeBrowser, openPage } from './browser.ts'
 
 t.teardown(closeBrowser)
 

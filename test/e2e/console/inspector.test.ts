@@ -1,10 +1,10 @@
 import { Kafka } from 'kafkajs'
 import t from 'tap'
-import { type RunningBroker, startBroker } from '../../../src/index.js'
-import type { Teardown } from '../../support/teardown.js'
-import { until } from '../../support/until.js'
-import { closeBrowser, openPage } from './browser.js'
-import { listTopics } from './list-topics.js'
+import { type RunningBroker, startBroker } from '../../../src/index.ts'
+import type { Teardown } from '../../support/teardown.ts'
+import { until } from '../../support/until.ts'
+import { closeBrowser, openPage } from './browser.ts'
+import { listTopics } from './list-topics.ts'
 
 t.after(closeBrowser)
 

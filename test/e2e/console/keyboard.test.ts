@@ -1,9 +1,9 @@
 import { Kafka } from 'kafkajs'
 import t from 'tap'
-import { startBroker } from '../../../src/index.js'
-import { assertMatch } from '../../support/assert-match.js'
-import { closeBrowser, openPage } from './browser.js'
-import { enter, tabTo } from './keys.js'
+import { startBroker } from '../../../src/index.ts'
+import { assertMatch } from '../../support/assert-match.ts'
+import { closeBrowser, openPage } from './browser.ts'
+import { enter, tabTo } from './keys.ts'
 
 t.after(closeBrowser)
 

@@ -1,5 +1,5 @@
 import { Kafka } from 'kafkajs'
-import type { RunningBroker } from '../../../src/index.js'
+import type { RunningBroker } from '../../../src/index.ts'
 
 /** Connects a client, lists the topics `times` times, and disconnects. */
 export async function listTopics(

@@ -1,7 +1,7 @@
 import t from 'tap'
-import { startBroker } from '../../../src/index.js'
-import { KAFKA_EXPIRATION } from '../../../src/tools/embedded/options/expiration.js'
-import { closeBrowser, openPage } from './browser.js'
+import { startBroker } from '../../../src/index.ts'
+import { KAFKA_EXPIRATION } from '../../../src/tools/embedded/options/expiration.ts'
+import { closeBrowser, openPage } from './browser.ts'
 
 t.teardown(closeBrowser)
 

@@ -1,8 +1,8 @@
 import t from 'tap'
-import { startBroker, startCluster } from '../../../src/index.js'
-import { containing } from '../../support/assert-match.js'
-import { until } from '../../support/until.js'
-import { closeBrowser, openPage, screenshot } from './browser.js'
+import { startBroker, startCluster } from '../../../src/index.ts'
+import { containing } from '../../support/assert-match.ts'
+import { until } from '../../support/until.ts'
+import { closeBrowser, openPage, screenshot } from './browser.ts'
 
 t.teardown(closeBrowser)
 

@@ -1,9 +1,9 @@
 import { type EachMessageHandler, Kafka, logLevel } from 'kafkajs'
 import t from 'tap'
-import { type RunningBroker, startBroker, startCluster } from '../../../src/index.js'
-import type { Teardown } from '../../support/teardown.js'
-import { until } from '../../support/until.js'
-import { closeBrowser, openPage, screenshot } from './browser.js'
+import { type RunningBroker, startBroker, startCluster } from '../../../src/index.ts'
+import type { Teardown } from '../../support/teardown.ts'
+import { until } from '../../support/until.ts'
+import { closeBrowser, openPage, screenshot } from './browser.ts'
 
 t.teardown(closeBrowser)
 

@@ -1,7 +1,7 @@
 import t from 'tap'
-import { startBroker } from '../../../src/index.js'
-import { course } from '../../../src/tools/labs/terminal/index.js'
-import { closeBrowser, openPage, screenshot } from './browser.js'
+import { startBroker } from '../../../src/index.ts'
+import { course } from '../../../src/tools/labs/terminal/index.ts'
+import { closeBrowser, openPage, screenshot } from './browser.ts'
 
 t.after(closeBrowser)
 

@@ -2,8 +2,8 @@
 
 import { Kafka, logLevel, type Producer } from 'kafkajs'
 import type { Page } from 'playwright-core'
-import type { RunningBroker } from '../../../src/index.js'
-import type { Teardown } from '../../support/teardown.js'
+import type { RunningBroker } from '../../../src/index.ts'
+import type { Teardown } from '../../support/teardown.ts'
 
 type Cluster = Pick<RunningBroker, 'bootstrapServers' | 'waitForAssignment'>
 

@@ -1,9 +1,9 @@
 import t from 'tap'
-import { startBroker } from '../../../src/index.js'
-import { avro } from '../../../src/tools/schema-registry/avro/index.js'
-import { parseJson } from '../../../src/util/json.js'
-import { closeBrowser, openPage } from './browser.js'
-import { enter, tabTo } from './keys.js'
+import { startBroker } from '../../../src/index.ts'
+import { avro } from '../../../src/tools/schema-registry/avro/index.ts'
+import { parseJson } from '../../../src/util/json.ts'
+import { closeBrowser, openPage } from './browser.ts'
+import { enter, tabTo } from './keys.ts'
 
 t.after(closeBrowser)
 

@@ -1,8 +1,8 @@
 import type { Page } from 'playwright-core'
 import t from 'tap'
-import { type RunningBroker, startBroker } from '../../../src/index.js'
-import { until } from '../../support/until.js'
-import { closeBrowser, openPage, screenshot } from './browser.js'
+import { type RunningBroker, startBroker } from '../../../src/index.ts'
+import { until } from '../../support/until.ts'
+import { closeBrowser, openPage, screenshot } from './browser.ts'
 
 const PAYMENT = { type: 'record', name: 'Payment', fields: [{ name: 'cents', type: 'long' }] }
 const ACCOUNT = {

@@ -1,8 +1,8 @@
 import t from 'tap'
-import { startBroker } from '../../../src/index.js'
-import { closeBrowser, newPage, openPage } from './browser.js'
-import { hasFocus, tabTo } from './keys.js'
-import { listTopics } from './list-topics.js'
+import { startBroker } from '../../../src/index.ts'
+import { closeBrowser, newPage, openPage } from './browser.ts'
+import { hasFocus, tabTo } from './keys.ts'
+import { listTopics } from './list-topics.ts'
 
 t.after(closeBrowser)
 

@@ -2,9 +2,9 @@
 
 import type { Locator, Page } from 'playwright-core'
 import t, { type Test } from 'tap'
-import { startBroker, startCluster } from '../../../src/index.js'
-import { closeBrowser, openPage, screenshot } from './browser.js'
-import { joinBilling, kafkaOf, openTransaction, rendered, SEED } from './scene.js'
+import { startBroker, startCluster } from '../../../src/index.ts'
+import { closeBrowser, openPage, screenshot } from './browser.ts'
+import { joinBilling, kafkaOf, openTransaction, rendered, SEED } from './scene.ts'
 
 t.teardown(closeBrowser)
 

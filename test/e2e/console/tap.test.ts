@@ -1,12 +1,12 @@
 import { once } from 'node:events'
 import { type AddressInfo, connect, createServer } from 'node:net'
 import t from 'tap'
-import { silentLogger } from '../../../src/env/logger.js'
-import { startCluster } from '../../../src/index.js'
-import { openTap } from '../../../src/tools/cli/commands/traffic/open-tap.js'
-import { clientOf, producerOf } from '../../support/clients/kafkajs.js'
-import { bytesOf } from '../../support/protocol/mistaken-frames.js'
-import { closeBrowser, openPage, screenshot } from './browser.js'
+import { silentLogger } from '../../../src/env/logger.ts'
+import { startCluster } from '../../../src/index.ts'
+import { openTap } from '../../../src/tools/cli/commands/traffic/open-tap.ts'
+import { clientOf, producerOf } from '../../support/clients/kafkajs.ts'
+import { bytesOf } from '../../support/protocol/mistaken-frames.ts'
+import { closeBrowser, openPage, screenshot } from './browser.ts'
 
 t.after(closeBrowser)
 

@@ -1,10 +1,10 @@
 import { readFile } from 'node:fs/promises'
 import type { Page } from 'playwright-core'
 import t, { type Test } from 'tap'
-import { startBroker } from '../../../src/index.js'
-import { EVENTS, writeEvents } from '../../support/clients/event-times.js'
-import { until } from '../../support/until.js'
-import { closeBrowser, newPage, screenshot } from './browser.js'
+import { startBroker } from '../../../src/index.ts'
+import { EVENTS, writeEvents } from '../../support/clients/event-times.ts'
+import { until } from '../../support/until.ts'
+import { closeBrowser, newPage, screenshot } from './browser.ts'
 
 t.after(closeBrowser)
 

@@ -1,10 +1,10 @@
 import { Kafka, logLevel } from 'kafkajs'
 import t from 'tap'
-import { startBroker } from '../../../src/index.js'
-import { ApiKey } from '../../../src/protocol/api-keys.js'
-import { fetchBody } from '../../support/requests/fetch-requests.js'
-import { WireClient } from '../../support/wire-client.js'
-import { closeBrowser, openPage, screenshot } from './browser.js'
+import { startBroker } from '../../../src/index.ts'
+import { ApiKey } from '../../../src/protocol/api-keys.ts'
+import { fetchBody } from '../../support/requests/fetch-requests.ts'
+import { WireClient } from '../../support/wire-client.ts'
+import { closeBrowser, openPage, screenshot } from './browser.ts'
 
 t.teardown(closeBrowser)
 

@@ -3,12 +3,12 @@ import { join } from 'node:path'
 import { Kafka } from 'kafkajs'
 import type { Page } from 'playwright-core'
 import t from 'tap'
-import { type RunningBroker, type Seed, startBroker } from '../../../src/index.js'
-import { KAFKA_EXPIRATION } from '../../../src/tools/embedded/options/expiration.js'
-import { assertMatch } from '../../support/assert-match.js'
-import { run } from '../../support/run.js'
-import type { Teardown } from '../../support/teardown.js'
-import { closeBrowser, openPage } from './browser.js'
+import { type RunningBroker, type Seed, startBroker } from '../../../src/index.ts'
+import { KAFKA_EXPIRATION } from '../../../src/tools/embedded/options/expiration.ts'
+import { assertMatch } from '../../support/assert-match.ts'
+import { run } from '../../support/run.ts'
+import type { Teardown } from '../../support/teardown.ts'
+import { closeBrowser, openPage } from './browser.ts'
 
 t.teardown(closeBrowser)
 

@@ -1,11 +1,11 @@
 // Applications and tests that were not written for samsa explore.
 import t from 'tap'
-import { explore } from '../../../src/index.js'
-import { reportLines } from '../../../src/tools/explore/verdict/report.js'
-import { assertMatch } from '../../support/assert-match.js'
-import { caseNamed, optionsOf } from '../../support/explore-cases.js'
-import { freePort } from '../../support/ports.js'
-import { MAIN } from '../../support/samsa-command.js'
+import { explore } from '../../../src/index.ts'
+import { reportLines } from '../../../src/tools/explore/verdict/report.ts'
+import { assertMatch } from '../../support/assert-match.ts'
+import { caseNamed, optionsOf } from '../../support/explore-cases.ts'
+import { freePort } from '../../support/ports.ts'
+import { MAIN } from '../../support/samsa-command.ts'
 
 const LIBRARY = new URL('../../../src/index.js', import.meta.url)
 const node = (code: string) => [process.execPath, '--input-type=module', '-e', code]

@@ -1,10 +1,10 @@
 // These tests advance the clock between trials, so that the speed of the machine does not decide when the budget ends.
 import t, { type Test } from 'tap'
-import { systemClock } from '../../../src/env/time/clock.js'
-import { type ExploreOptions, type ExploreTrial, explore } from '../../../src/index.js'
-import { reportLines } from '../../../src/tools/explore/verdict/report.js'
-import { assertMatch } from '../../support/assert-match.js'
-import { caseNamed, optionsOf } from '../../support/explore-cases.js'
+import { systemClock } from '../../../src/env/time/clock.ts'
+import { type ExploreOptions, type ExploreTrial, explore } from '../../../src/index.ts'
+import { reportLines } from '../../../src/tools/explore/verdict/report.ts'
+import { assertMatch } from '../../support/assert-match.ts'
+import { caseNamed, optionsOf } from '../../support/explore-cases.ts'
 
 const BUDGET_MS = 600_000
 const correct = optionsOf(caseNamed('tombstone'), 'correct')

@@ -1,11 +1,11 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t, { type Test } from 'tap'
-import { isAlive } from '../../../src/env/process/processes.js'
-import { SERVICES } from '../../support/explore-cases.js'
-import { Samsa, samsa } from '../../support/samsa-command.js'
-import { temporaryDirectory } from '../../support/teardown.js'
-import { until } from '../../support/until.js'
+import { isAlive } from '../../../src/env/process/processes.ts'
+import { SERVICES } from '../../support/explore-cases.ts'
+import { Samsa, samsa } from '../../support/samsa-command.ts'
+import { temporaryDirectory } from '../../support/teardown.ts'
+import { until } from '../../support/until.ts'
 
 const node = process.execPath
 const needsLinux = { skip: process.platform !== 'linux' && 'uses sh and setsid' }

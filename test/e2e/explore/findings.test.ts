@@ -1,9 +1,9 @@
 import { join } from 'node:path'
 import t, { type Test } from 'tap'
-import { type ExploreOptions, type ExploreTrial, explore } from '../../../src/index.js'
-import { assertMatch } from '../../support/assert-match.js'
-import { caseNamed, optionsOf } from '../../support/explore-cases.js'
-import { temporaryDirectory } from '../../support/teardown.js'
+import { type ExploreOptions, type ExploreTrial, explore } from '../../../src/index.ts'
+import { assertMatch } from '../../support/assert-match.ts'
+import { caseNamed, optionsOf } from '../../support/explore-cases.ts'
+import { temporaryDirectory } from '../../support/teardown.ts'
 
 const options = (name: string, variant: 'buggy' | 'correct') => optionsOf(caseNamed(name), variant)
 

@@ -1,11 +1,11 @@
 // The behaviour that makes a search usable as a gate for pull requests.
 import { join } from 'node:path'
 import t from 'tap'
-import { explore } from '../../../src/index.js'
-import { reportLines } from '../../../src/tools/explore/verdict/report.js'
-import { assertMatch } from '../../support/assert-match.js'
-import { caseNamed, optionsOf } from '../../support/explore-cases.js'
-import { temporaryDirectory } from '../../support/teardown.js'
+import { explore } from '../../../src/index.ts'
+import { reportLines } from '../../../src/tools/explore/verdict/report.ts'
+import { assertMatch } from '../../support/assert-match.ts'
+import { caseNamed, optionsOf } from '../../support/explore-cases.ts'
+import { temporaryDirectory } from '../../support/teardown.ts'
 
 const node = (code: string) => [process.execPath, '--input-type=module', '-e', code]
 const correct = optionsOf(caseNamed('tombstone'), 'correct')

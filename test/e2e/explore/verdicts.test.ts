@@ -1,12 +1,12 @@
 // A loss never gets a clean result. The reasons that need no control run are in test/unit/tools/explore.
 import { join } from 'node:path'
 import t from 'tap'
-import { type ExploreTrial, explore } from '../../../src/index.js'
-import { reportLines } from '../../../src/tools/explore/verdict/report.js'
-import { assertMatch } from '../../support/assert-match.js'
-import { SERVICES } from '../../support/explore-cases.js'
-import { samsa } from '../../support/samsa-command.js'
-import { temporaryDirectory } from '../../support/teardown.js'
+import { type ExploreTrial, explore } from '../../../src/index.ts'
+import { reportLines } from '../../../src/tools/explore/verdict/report.ts'
+import { assertMatch } from '../../support/assert-match.ts'
+import { SERVICES } from '../../support/explore-cases.ts'
+import { samsa } from '../../support/samsa-command.ts'
+import { temporaryDirectory } from '../../support/teardown.ts'
 
 const library = new URL('../../../src/index.js', import.meta.url)
 const seed = {

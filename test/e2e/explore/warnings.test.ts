@@ -2,11 +2,11 @@
 
 import { type Consumer, type EachMessagePayload, Kafka, logLevel, Partitioners } from 'kafkajs'
 import t, { type Test } from 'tap'
-import { type ClientWarning, startBroker, startCluster } from '../../../src/index.js'
-import { assertMatch } from '../../support/assert-match.js'
-import { diagnoseLater } from '../../support/problems.js'
-import { samsa } from '../../support/samsa-command.js'
-import { until } from '../../support/until.js'
+import { type ClientWarning, startBroker, startCluster } from '../../../src/index.ts'
+import { assertMatch } from '../../support/assert-match.ts'
+import { diagnoseLater } from '../../support/problems.ts'
+import { samsa } from '../../support/samsa-command.ts'
+import { until } from '../../support/until.ts'
 
 async function setUp(t: Test) {
   const records = [{ value: 'a' }, { value: 'b' }, { value: 'c' }]

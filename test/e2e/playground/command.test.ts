@@ -3,12 +3,12 @@ import { dirname, join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { gzipSync } from 'node:zlib'
 import t from 'tap'
-import { labs } from '../../../src/tools/labs/index.js'
-import { MAIN, Samsa, samsa } from '../../support/samsa-command.js'
-import { until } from '../../support/until.js'
-import { closeBrowser, newPage, openPage } from '../console/browser.js'
-import { textInFirefox } from './firefox.js'
-import { finishLab } from './site.js'
+import { labs } from '../../../src/tools/labs/index.ts'
+import { MAIN, Samsa, samsa } from '../../support/samsa-command.ts'
+import { until } from '../../support/until.ts'
+import { closeBrowser, newPage, openPage } from '../console/browser.ts'
+import { textInFirefox } from './firefox.ts'
+import { finishLab } from './site.ts'
 
 t.after(closeBrowser)
 // The test build of the command omits the site, which no other test needs.

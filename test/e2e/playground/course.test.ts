@@ -1,10 +1,10 @@
 import type { Page } from 'playwright-core'
 import t, { type Test } from 'tap'
-import { labs } from '../../../src/tools/labs/index.js'
-import { containing } from '../../support/assert-match.js'
-import { until } from '../../support/until.js'
-import { closeBrowser, screenshot } from '../console/browser.js'
-import { buildSite, finishLab, openSite, press, textOf } from './site.js'
+import { labs } from '../../../src/tools/labs/index.ts'
+import { containing } from '../../support/assert-match.ts'
+import { until } from '../../support/until.ts'
+import { closeBrowser, screenshot } from '../console/browser.ts'
+import { buildSite, finishLab, openSite, press, textOf } from './site.ts'
 
 t.after(closeBrowser)
 const url = buildSite(t.testdir())

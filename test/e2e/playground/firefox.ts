@@ -3,7 +3,7 @@ import { once } from 'node:events'
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { connect } from 'node:net'
 import { join } from 'node:path'
-import { until } from '../../support/until.js'
+import { until } from '../../support/until.ts'
 
 const TIMEOUT_MS = 120_000
 /** Turns off the background network services. Marionette disables updates and Safe Browsing itself. */

@@ -1,9 +1,9 @@
 import axe from 'axe-core'
 import type { Page } from 'playwright-core'
 import t, { type Test } from 'tap'
-import { until } from '../../support/until.js'
-import { closeBrowser, screenshot } from '../console/browser.js'
-import { buildSite, openSite, press, textOf } from './site.js'
+import { until } from '../../support/until.ts'
+import { closeBrowser, screenshot } from '../console/browser.ts'
+import { buildSite, openSite, press, textOf } from './site.ts'
 
 t.after(closeBrowser)
 const url = buildSite(t.testdir())

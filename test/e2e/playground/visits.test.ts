@@ -1,9 +1,9 @@
 // Leaves a view of the playground, and returns to it.
 
 import t from 'tap'
-import { until } from '../../support/until.js'
-import { closeBrowser } from '../console/browser.js'
-import { buildSite, finishLab, openSite, press, textOf } from './site.js'
+import { until } from '../../support/until.ts'
+import { closeBrowser } from '../console/browser.ts'
+import { buildSite, finishLab, openSite, press, textOf } from './site.ts'
 
 t.after(closeBrowser)
 const url = buildSite(t.testdir())

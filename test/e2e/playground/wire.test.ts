@@ -1,8 +1,8 @@
 import axe from 'axe-core'
 import type { Page } from 'playwright-core'
 import t, { type Test } from 'tap'
-import { closeBrowser, screenshot } from '../console/browser.js'
-import { buildSite, finishLab, openSite, press, textOf } from './site.js'
+import { closeBrowser, screenshot } from '../console/browser.ts'
+import { buildSite, finishLab, openSite, press, textOf } from './site.ts'
 
 t.after(closeBrowser)
 const url = buildSite(t.testdir())

@@ -1,8 +1,8 @@
 // The files of a project in the model test, and the data that they define.
 import assert from 'node:assert/strict'
-import { runCommand } from '../../../src/tools/cli/run.js'
-import type { Files } from '../../support/files.js'
-import { FILE } from './machine.js'
+import { runCommand } from '../../../src/tools/cli/run.ts'
+import type { Files } from '../../support/files.ts'
+import { FILE } from './machine.ts'
 
 const TOPICS = ['orders', 'rows', 'extra']
 export const EDITS = [

@@ -4,11 +4,11 @@ import assert from 'node:assert/strict'
 import { rmSync } from 'node:fs'
 import * as fc from 'fast-check'
 import t, { type Test } from 'tap'
-import { ControlClient } from '../../../src/tools/cli/context/control-client.js'
-import { freePort } from '../../support/ports.js'
-import { until } from '../../support/until.js'
-import { query } from './checkout.js'
-import { FILE, Machine, OVERRIDE_FILE } from './machine.js'
+import { ControlClient } from '../../../src/tools/cli/context/control-client.ts'
+import { freePort } from '../../support/ports.ts'
+import { until } from '../../support/until.ts'
+import { query } from './checkout.ts'
+import { FILE, Machine, OVERRIDE_FILE } from './machine.ts'
 
 const { PROJECT_HISTORIES = '3', PROJECT_HISTORIES_SEED = '1' } = process.env
 const DAY_MS = 86_400_000
@@ -113,12 +113,15 @@ class History {
   #isUndoDue = false
   /** The number of checks in which only earlier settings retained a record. */
   protectedCount = 0
+  private readonly machine: Machine
+  private readonly port: number
+  private readonly controlPort: number
 
-  constructor(
-    private readonly machine: Machine,
-    private readonly port: number,
-    private readonly controlPort: number,
-  ) {}
+  constructor(machine: Machine, port: number, controlPort: number) {
+    this.machine = machine
+    this.port = port
+    this.controlPort = controlPort
+  }
 
   async step({ removals, edits, isKilled, days, action, recreation }: Step): Promise<void> {
     const { machine } = this

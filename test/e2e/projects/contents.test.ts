@@ -1,7 +1,7 @@
 // Clones, resets and undos in a project.
 import { cpSync, existsSync } from 'node:fs'
 import t from 'tap'
-import { FILE, Machine } from './machine.js'
+import { FILE, Machine } from './machine.ts'
 
 const A = `a/${FILE}`
 const SILENT = { exitCode: 0, stderr: '' }

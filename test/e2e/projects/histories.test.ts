@@ -1,10 +1,10 @@
 // Generates histories of two repositories and a worktree, and checks the promises of `samsa up` after each step.
 import * as fc from 'fast-check'
 import t, { type Test } from 'tap'
-import { freePort } from '../../support/ports.js'
-import { BRANCHES, type Branch, EDITS, type Edit } from './checkout.js'
-import { Machine } from './machine.js'
-import { World } from './world.js'
+import { freePort } from '../../support/ports.ts'
+import { BRANCHES, type Branch, EDITS, type Edit } from './checkout.ts'
+import { Machine } from './machine.ts'
+import { World } from './world.ts'
 
 const { PROJECT_HISTORIES = '3', PROJECT_HISTORIES_SEED = '1' } = process.env
 

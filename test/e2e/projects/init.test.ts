@@ -4,9 +4,9 @@ import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import t, { type Test } from 'tap'
 import { parse } from 'yaml'
-import { startBroker } from '../../../src/index.js'
-import { RemoteSchemas } from '../../../src/tools/schema-registry/remote-schemas.js'
-import { FILE, Machine } from './machine.js'
+import { startBroker } from '../../../src/index.ts'
+import { RemoteSchemas } from '../../../src/tools/schema-registry/remote-schemas.ts'
+import { FILE, Machine } from './machine.ts'
 
 const PAGE_SIZE = 3
 const record = (name: string, ...fields: object[]) => ({

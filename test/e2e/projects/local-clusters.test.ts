@@ -1,10 +1,10 @@
 // A local broker keeps its records until the user sets a retention, also when it runs as several nodes.
 import { readFileSync } from 'node:fs'
 import t from 'tap'
-import { freePort } from '../../support/ports.js'
-import { until } from '../../support/until.js'
-import { query } from './checkout.js'
-import { Machine } from './machine.js'
+import { freePort } from '../../support/ports.ts'
+import { until } from '../../support/until.ts'
+import { query } from './checkout.ts'
+import { Machine } from './machine.ts'
 
 const FREQUENT_CHECKS =
   '--set log.retention.check.interval.ms=100 --set log.initial.task.delay.ms=0'

@@ -9,10 +9,10 @@ import {
 } from 'node:fs'
 import { dirname, join } from 'node:path'
 import type { Test } from 'tap'
-import { isAlive } from '../../../src/env/process/processes.js'
-import { directoryWith, type Files, writeFiles } from '../../support/files.js'
-import { MAIN, Samsa } from '../../support/samsa-command.js'
-import { until } from '../../support/until.js'
+import { isAlive } from '../../../src/env/process/processes.ts'
+import { directoryWith, type Files, writeFiles } from '../../support/files.ts'
+import { MAIN, Samsa } from '../../support/samsa-command.ts'
+import { until } from '../../support/until.ts'
 
 export const FILE = 'samsa.config.yaml'
 export const OVERRIDE_FILE = 'samsa.config.override.yaml'
@@ -63,11 +63,10 @@ export class Machine {
   defaultPort: number | undefined
   /** The script of the installed release. */
   main = MAIN
+  private readonly t: Test
 
-  constructor(
-    private readonly t: Test,
-    files: Files = {},
-  ) {
+  constructor(t: Test, files: Files = {}) {
+    this.t = t
     this.root = realpathSync(directoryWith(t, { ...files, 'preload.cjs': PRELOAD, brokers: '' }))
   }
 

@@ -1,11 +1,11 @@
 import { chownSync, cpSync, existsSync, mkdirSync, readFileSync, rmSync, statSync } from 'node:fs'
 import t from 'tap'
-import { NodeDisk } from '../../../src/env/disk/node-disk.js'
-import { isWindows, skipUnlessLinux } from '../../support/platform.js'
-import { freePort, freePorts } from '../../support/ports.js'
-import { Samsa } from '../../support/samsa-command.js'
-import { until } from '../../support/until.js'
-import { FILE, Machine, OVERRIDE_FILE } from './machine.js'
+import { NodeDisk } from '../../../src/env/disk/node-disk.ts'
+import { isWindows, skipUnlessLinux } from '../../support/platform.ts'
+import { freePort, freePorts } from '../../support/ports.ts'
+import { Samsa } from '../../support/samsa-command.ts'
+import { until } from '../../support/until.ts'
+import { FILE, Machine, OVERRIDE_FILE } from './machine.ts'
 
 const A = `a/${FILE}`
 const SILENT = { exitCode: 0, stderr: '' }

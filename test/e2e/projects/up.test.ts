@@ -1,9 +1,9 @@
 import { existsSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import t from 'tap'
-import { isAlive } from '../../../src/env/process/processes.js'
-import { freePort } from '../../support/ports.js'
-import { until } from '../../support/until.js'
-import { FILE, Machine } from './machine.js'
+import { isAlive } from '../../../src/env/process/processes.ts'
+import { freePort } from '../../support/ports.ts'
+import { until } from '../../support/until.ts'
+import { FILE, Machine } from './machine.ts'
 
 const A = `a/${FILE}`
 const SILENT = { exitCode: 0, stderr: '' }

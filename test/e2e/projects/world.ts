@@ -2,11 +2,11 @@
 import assert from 'node:assert/strict'
 import { existsSync, readdirSync, rmSync } from 'node:fs'
 import { isDeepStrictEqual } from 'node:util'
-import { startBroker } from '../../../src/index.js'
-import type { SeedDifference } from '../../../src/tools/embedded/seed/seed-comparison.js'
-import { freePort } from '../../support/ports.js'
-import { MAIN } from '../../support/samsa-command.js'
-import { until } from '../../support/until.js'
+import { startBroker } from '../../../src/index.ts'
+import type { SeedDifference } from '../../../src/tools/embedded/seed/seed-comparison.ts'
+import { freePort } from '../../support/ports.ts'
+import { MAIN } from '../../support/samsa-command.ts'
+import { until } from '../../support/until.ts'
 import {
   type Branch,
   type Edit,
@@ -15,8 +15,8 @@ import {
   observe,
   query,
   type Revision,
-} from './checkout.js'
-import { FILE, type Machine, OVERRIDE_FILE, otherRelease } from './machine.js'
+} from './checkout.ts'
+import { FILE, type Machine, OVERRIDE_FILE, otherRelease } from './machine.ts'
 
 const CONFIRM = '--accept-data-loss'
 const DAY_MS = 86_400_000
@@ -45,13 +45,11 @@ type Result = Awaited<ReturnType<Machine['run']>>
 
 export class World {
   readonly projects: readonly Project[]
+  readonly machine: Machine
 
   /** @param ports those of the repositories `a` and `b`. The worktree `w` has the files of `a`. */
-  constructor(
-    readonly machine: Machine,
-    [a, b]: readonly [number, number],
-    branch: Branch,
-  ) {
+  constructor(machine: Machine, [a, b]: readonly [number, number], branch: Branch) {
+    this.machine = machine
     this.projects = Object.entries({ a, b, w: a }).map(([name, port]) => ({
       name,
       port,

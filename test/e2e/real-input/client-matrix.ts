@@ -1,9 +1,9 @@
 import type t from 'tap'
-import { clientOf } from '../../support/clients/kafkajs.js'
-import { Samsa } from '../../support/samsa-command.js'
-import { temporaryDirectory } from '../../support/teardown.js'
-import { type Client, type Codec, clients, type ReadPackage } from './clients.js'
-import type { Package } from './packages.js'
+import { clientOf } from '../../support/clients/kafkajs.ts'
+import { Samsa } from '../../support/samsa-command.ts'
+import { temporaryDirectory } from '../../support/teardown.ts'
+import { type Client, type Codec, clients, type ReadPackage } from './clients.ts'
+import type { Package } from './packages.ts'
 
 type Tap = Pick<typeof t, 'same' | 'teardown'>
 

@@ -1,9 +1,9 @@
 import { CompressionTypes } from 'kafkajs'
-import { runTool } from '../../support/apache-kafka/apache-kafka.js'
-import { clientOf, producerOf, unique } from '../../support/clients/kafkajs.js'
-import { run } from '../../support/run.js'
-import { until } from '../../support/until.js'
-import type { Package } from './packages.js'
+import { runTool } from '../../support/apache-kafka/apache-kafka.ts'
+import { clientOf, producerOf, unique } from '../../support/clients/kafkajs.ts'
+import { run } from '../../support/run.ts'
+import { until } from '../../support/until.ts'
+import type { Package } from './packages.ts'
 
 export type Codec = 'none' | 'gzip' | 'snappy' | 'lz4' | 'zstd'
 

@@ -1,8 +1,8 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { Kafka, logLevel, type SASLOptions } from 'kafkajs'
-import { freePort } from '../../support/ports.js'
-import { createKeyStores, PASSWORD, tlsOf } from './stores.js'
+import { freePort } from '../../support/ports.ts'
+import { createKeyStores, PASSWORD, tlsOf } from './stores.ts'
 
 /** A client's connection settings and credentials. */
 export interface Login {
@@ -51,12 +51,12 @@ const PORTS = [9092, 9093, 9094, 9095]
 /** A copy of an installation in which only ports and paths are changed. */
 export class Installed {
   readonly propertiesFile: string
+  private readonly directory: string
+  private readonly ports: ReadonlyMap<number, number>
 
-  private constructor(
-    private readonly directory: string,
-    text: string,
-    private readonly ports: ReadonlyMap<number, number>,
-  ) {
+  private constructor(directory: string, text: string, ports: ReadonlyMap<number, number>) {
+    this.directory = directory
+    this.ports = ports
     this.propertiesFile = join(directory, 'server.properties')
     writeFileSync(this.propertiesFile, text)
   }

@@ -1,4 +1,4 @@
-import { run } from '../../support/run.js'
+import { run } from '../../support/run.ts'
 
 /** A test record: a package's name, and its fields as one line of JSON. */
 export interface Package {

@@ -1,9 +1,9 @@
 import t from 'tap'
-import { installApacheKafka } from '../../support/apache-kafka/apache-kafka.js'
-import { ciOrSoak } from '../../support/soak.js'
-import { testClientMatrix } from './client-matrix.js'
-import { clients } from './clients.js'
-import { packages } from './packages.js'
+import { installApacheKafka } from '../../support/apache-kafka/apache-kafka.ts'
+import { ciOrSoak } from '../../support/soak.ts'
+import { testClientMatrix } from './client-matrix.ts'
+import { clients } from './clients.ts'
+import { packages } from './packages.ts'
 
 const COUNT = ciOrSoak(2_000, 5_000)
 

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { run } from '../../support/run.js'
+import { run } from '../../support/run.ts'
 
 export const PASSWORD = 'changeit'
 

@@ -3,13 +3,13 @@
 import fs from 'node:fs'
 import { join } from 'node:path'
 import t, { type Test } from 'tap'
-import { startBroker } from '../../../src/index.js'
-import type { Files } from '../../support/files.js'
-import { skipUnlessLinux } from '../../support/platform.js'
-import { ciOrSoak } from '../../support/soak.js'
-import { until } from '../../support/until.js'
-import { Job, SAMSA } from './job.js'
-import { cases, describeSituation, isHangupIgnored, type Situation } from './situations.js'
+import { startBroker } from '../../../src/index.ts'
+import type { Files } from '../../support/files.ts'
+import { skipUnlessLinux } from '../../support/platform.ts'
+import { ciOrSoak } from '../../support/soak.ts'
+import { until } from '../../support/until.ts'
+import { Job, SAMSA } from './job.ts'
+import { cases, describeSituation, isHangupIgnored, type Situation } from './situations.ts'
 
 const LINUX = skipUnlessLinux('needs /proc')
 const RESUME = /interrupted.*--resume/s

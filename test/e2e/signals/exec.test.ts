@@ -6,11 +6,11 @@ import fs from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import t, { type Test } from 'tap'
-import { skipUnlessLinux } from '../../support/platform.js'
-import { ciOrSoak } from '../../support/soak.js'
-import { until } from '../../support/until.js'
-import { Job, python, SAMSA } from './job.js'
-import { cases, describeSituation, isHangupIgnored, type Situation } from './situations.js'
+import { skipUnlessLinux } from '../../support/platform.ts'
+import { ciOrSoak } from '../../support/soak.ts'
+import { until } from '../../support/until.ts'
+import { Job, python, SAMSA } from './job.ts'
+import { cases, describeSituation, isHangupIgnored, type Situation } from './situations.ts'
 
 const LINUX = skipUnlessLinux('needs /proc')
 /** The modes of program.py, and "cleanup" under timeout, which leaves the process group. */

@@ -2,11 +2,11 @@ import { type ChildProcess, spawn } from 'node:child_process'
 import fs from 'node:fs'
 import { join, resolve } from 'node:path'
 import { createInterface } from 'node:readline'
-import { directoryWith, type Files } from '../../support/files.js'
-import { MAIN } from '../../support/samsa-command.js'
-import type { Teardown } from '../../support/teardown.js'
-import { until } from '../../support/until.js'
-import { CALLERS, type Situation } from './situations.js'
+import { directoryWith, type Files } from '../../support/files.ts'
+import { MAIN } from '../../support/samsa-command.ts'
+import type { Teardown } from '../../support/teardown.ts'
+import { until } from '../../support/until.ts'
+import { CALLERS, type Situation } from './situations.ts'
 
 /** `SIGNAL_TEST_MAIN` selects another build, such as that of a release. */
 export const SAMSA = [process.execPath, process.env.SIGNAL_TEST_MAIN ?? MAIN]
@@ -21,13 +21,10 @@ export class Job {
   #pid: number | undefined
   #acknowledged = 0
   readonly #shell: ChildProcess
+  private readonly situation: Situation
 
-  constructor(
-    t: Teardown,
-    private readonly situation: Situation,
-    command: string[],
-    files: Files = {},
-  ) {
+  constructor(t: Teardown, situation: Situation, command: string[], files: Files = {}) {
+    this.situation = situation
     const called = CALLERS[situation.caller](command)
     const directory = directoryWith(t, { ...called.files, ...files })
     this.directory = directory

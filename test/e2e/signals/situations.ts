@@ -1,6 +1,6 @@
-import { shellQuote } from '../../../src/util/shell-quote.js'
-import type { Files } from '../../support/files.js'
-import { ciOrSoak } from '../../support/soak.js'
+import { shellQuote } from '../../../src/util/shell-quote.ts'
+import type { Files } from '../../support/files.ts'
+import { ciOrSoak } from '../../support/soak.ts'
 
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const
 

@@ -1,10 +1,10 @@
 // Runs its arguments as samsa exec does, with a clock that stops before the time for a cleanup has passed.
 // It prints a dot for each timer that has fired.
 
-import { runInForeground } from '../../../src/env/process/foreground-command.js'
-import { CLEANUP_MS } from '../../../src/env/process/leftover-processes.js'
-import { exitProcess } from '../../../src/env/process/signals.js'
-import { type Clock, systemClock } from '../../../src/env/time/clock.js'
+import { runInForeground } from '../../../src/env/process/foreground-command.ts'
+import { CLEANUP_MS } from '../../../src/env/process/leftover-processes.ts'
+import { exitProcess } from '../../../src/env/process/signals.ts'
+import { type Clock, systemClock } from '../../../src/env/time/clock.ts'
 
 let endMs = Number.POSITIVE_INFINITY
 process.once('SIGINT', () => {

@@ -2,9 +2,9 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t from 'tap'
 import { parse } from 'yaml'
-import { fakeVersions } from '../../support/fake-versions.js'
-import { run } from '../../support/run.js'
-import { temporaryDirectory } from '../../support/teardown.js'
+import { fakeVersions } from '../../support/fake-versions.ts'
+import { run } from '../../support/run.ts'
+import { temporaryDirectory } from '../../support/teardown.ts'
 
 t.test('the action builds samsa in a job with Node 22 and NODE_ENV=production', async (t) => {
   const [install] = parse(readFileSync('action.yml', 'utf8')).runs.steps

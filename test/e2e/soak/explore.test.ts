@@ -2,9 +2,9 @@
 // The disturbances were tuned on these services, so the results do not predict a detection rate.
 import { delimiter, join } from 'node:path'
 import t from 'tap'
-import { explore } from '../../../src/index.js'
-import { compileJava } from '../../support/clients/java.js'
-import { CASES, optionsOf, SERVICES } from '../../support/explore-cases.js'
+import { explore } from '../../../src/index.ts'
+import { compileJava } from '../../support/clients/java.ts'
+import { CASES, optionsOf, SERVICES } from '../../support/explore-cases.ts'
 
 const REPLAYS = 20
 const classPath = [join(process.env.KAFKA_HOME!, '*'), await compileJava(t, SERVICES)].join(

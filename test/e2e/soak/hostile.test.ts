@@ -1,4 +1,4 @@
 import t from 'tap'
-import { testHostileClients } from '../cli/hostile-security.js'
+import { testHostileClients } from '../cli/hostile-security.ts'
 
 testHostileClients(t, 5)

@@ -2,9 +2,9 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t, { type Test } from 'tap'
-import { MAIN } from '../../support/samsa-command.js'
-import { runInSandbox } from '../../support/sandbox.js'
-import { temporaryDirectory } from '../../support/teardown.js'
+import { MAIN } from '../../support/samsa-command.ts'
+import { runInSandbox } from '../../support/sandbox.ts'
+import { temporaryDirectory } from '../../support/teardown.ts'
 
 /** Each option, with a shell command that checks its effect. `out` has the startup message. */
 const OPTIONS: Readonly<Record<string, string>> = {

@@ -1,6 +1,6 @@
-import type { RunningBroker } from '../../../src/index.js'
-import { ApiKey } from '../../../src/protocol/api-keys.js'
-import { WireClient } from '../../support/wire-client.js'
+import type { RunningBroker } from '../../../src/index.ts'
+import { ApiKey } from '../../../src/protocol/api-keys.ts'
+import { WireClient } from '../../support/wire-client.ts'
 
 /** The config source of topic-level overrides. */
 const DYNAMIC_TOPIC_CONFIG = 1

@@ -1,12 +1,12 @@
 import t from 'tap'
-import { type RunningBroker, startBroker } from '../../../src/index.js'
-import { ApiKey } from '../../../src/protocol/api-keys.js'
-import { ErrorCode } from '../../../src/protocol/errors.js'
-import { assertMatch } from '../../support/assert-match.js'
-import { ASSIGNMENT, joinBody, syncBody } from '../../support/requests/group-requests.js'
-import { temporaryDirectory } from '../../support/teardown.js'
-import { until } from '../../support/until.js'
-import { WireClient } from '../../support/wire-client.js'
+import { type RunningBroker, startBroker } from '../../../src/index.ts'
+import { ApiKey } from '../../../src/protocol/api-keys.ts'
+import { ErrorCode } from '../../../src/protocol/errors.ts'
+import { assertMatch } from '../../support/assert-match.ts'
+import { ASSIGNMENT, joinBody, syncBody } from '../../support/requests/group-requests.ts'
+import { temporaryDirectory } from '../../support/teardown.ts'
+import { until } from '../../support/until.ts'
+import { WireClient } from '../../support/wire-client.ts'
 
 // biome-ignore lint/suspicious/noExplicitAny: a test picks fields of any message
 type Body = Record<string, any>

@@ -1,12 +1,12 @@
 // Apache Kafka's ConsumerBounceTest enables unclean elections, and can then read an older committed
 // offset. These tests run the same failures with and without that setting.
 import t, { type Test } from 'tap'
-import { OFFSETS_TOPIC } from '../../../src/coordinator/group/offsets-topic.js'
-import { type RunningCluster, startCluster } from '../../../src/index.js'
-import { ErrorCode } from '../../../src/protocol/errors.js'
-import { type Body, FixtureClient } from '../../support/broker-fixture.js'
-import { until } from '../../support/until.js'
-import { WireClient } from '../../support/wire-client.js'
+import { OFFSETS_TOPIC } from '../../../src/coordinator/group/offsets-topic.ts'
+import { type RunningCluster, startCluster } from '../../../src/index.ts'
+import { ErrorCode } from '../../../src/protocol/errors.ts'
+import { type Body, FixtureClient } from '../../support/broker-fixture.ts'
+import { until } from '../../support/until.ts'
+import { WireClient } from '../../support/wire-client.ts'
 
 type Broker = RunningCluster['brokers'][number]
 

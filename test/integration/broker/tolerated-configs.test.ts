@@ -1,9 +1,9 @@
 import t from 'tap'
-import { startBroker, startCluster } from '../../../src/index.js'
-import { KAFKA_EXPIRATION } from '../../../src/tools/embedded/options/expiration.js'
-import { setConfig } from '../../support/set-config.js'
-import { temporaryDirectory } from '../../support/teardown.js'
-import { warningLog } from '../../support/warning-log.js'
+import { startBroker, startCluster } from '../../../src/index.ts'
+import { KAFKA_EXPIRATION } from '../../../src/tools/embedded/options/expiration.ts'
+import { setConfig } from '../../support/set-config.ts'
+import { temporaryDirectory } from '../../support/teardown.ts'
+import { warningLog } from '../../support/warning-log.ts'
 
 const ORDERS = [2, 'orders'] as const
 const BROKER = [4, '1'] as const

@@ -1,11 +1,11 @@
 import { join } from 'node:path'
 import t from 'tap'
-import { parseRules } from '../../../src/controller/rules/rules-file.js'
-import { startBroker, startCluster } from '../../../src/index.js'
-import { topicConfigs } from '../../../src/metadata/config/topic-configs.js'
-import { clientOf, producerOf } from '../../support/clients/kafkajs.js'
-import { setConfig } from '../../support/set-config.js'
-import { warningLog } from '../../support/warning-log.js'
+import { parseRules } from '../../../src/controller/rules/rules-file.ts'
+import { startBroker, startCluster } from '../../../src/index.ts'
+import { topicConfigs } from '../../../src/metadata/config/topic-configs.ts'
+import { clientOf, producerOf } from '../../support/clients/kafkajs.ts'
+import { setConfig } from '../../support/set-config.ts'
+import { warningLog } from '../../support/warning-log.ts'
 
 // test/oracle/scripts/topic-rules.ts compares the responses with Apache Kafka's.
 

@@ -1,23 +1,23 @@
 import t from 'tap'
-import { type RunningBroker, startBroker } from '../../../src/index.js'
-import { ApiKey } from '../../../src/protocol/api-keys.js'
-import { ErrorCode } from '../../../src/protocol/errors.js'
-import { assertMatch } from '../../support/assert-match.js'
-import { fetchBody } from '../../support/requests/fetch-requests.js'
+import { type RunningBroker, startBroker } from '../../../src/index.ts'
+import { ApiKey } from '../../../src/protocol/api-keys.ts'
+import { ErrorCode } from '../../../src/protocol/errors.ts'
+import { assertMatch } from '../../support/assert-match.ts'
+import { fetchBody } from '../../support/requests/fetch-requests.ts'
 import {
   createTopic,
   prepareEveryGroup,
   prepareTransactions,
-} from '../../support/requests/fixtures.js'
-import { type Body, Session } from '../../support/requests/session.js'
+} from '../../support/requests/fixtures.ts'
+import { type Body, Session } from '../../support/requests/session.ts'
 import {
   awaitCompleted,
   initProducer,
   produceBody,
   transactionalBatch,
-} from '../../support/requests/transaction-requests.js'
-import { type Teardown, temporaryDirectory } from '../../support/teardown.js'
-import { splitAddress } from '../../support/wire-client.js'
+} from '../../support/requests/transaction-requests.ts'
+import { type Teardown, temporaryDirectory } from '../../support/teardown.ts'
+import { splitAddress } from '../../support/wire-client.ts'
 
 function openSession(t: Teardown, { bootstrapServers }: RunningBroker): Session {
   const session = new Session(...splitAddress(bootstrapServers), () => {})

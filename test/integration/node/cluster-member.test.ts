@@ -1,8 +1,8 @@
 import fs from 'node:fs'
 import { join } from 'node:path'
 import t from 'tap'
-import { startBroker, startCluster } from '../../../src/index.js'
-import { temporaryDirectory } from '../../support/teardown.js'
+import { startBroker, startCluster } from '../../../src/index.ts'
+import { temporaryDirectory } from '../../support/teardown.ts'
 
 t.test("a cluster's node cannot start as a single broker", async (t) => {
   const directory = temporaryDirectory(t)

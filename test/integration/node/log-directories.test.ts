@@ -1,20 +1,20 @@
 import t from 'tap'
-import { DiskError, type DiskFile } from '../../../src/env/disk/disk.js'
-import { MemoryDisk } from '../../../src/env/disk/memory-disk.js'
-import { silentLogger } from '../../../src/env/logger.js'
-import { systemNetwork } from '../../../src/env/net/node-network.js'
-import { systemRandom } from '../../../src/env/random.js'
-import { inlineExecutor } from '../../../src/env/threads/executor.js'
-import { systemClocks } from '../../../src/env/time/clock.js'
-import { BrokerServer } from '../../../src/node/broker-server.js'
-import { nodeProperties } from '../../../src/node/node-properties.js'
-import { ApiKey } from '../../../src/protocol/api-keys.js'
-import { ErrorCode } from '../../../src/protocol/errors.js'
-import { buildBatch } from '../../../src/protocol/records/builder.js'
-import { assertMatch } from '../../support/assert-match.js'
-import type { Teardown } from '../../support/teardown.js'
-import { until } from '../../support/until.js'
-import { WireClient } from '../../support/wire-client.js'
+import { DiskError, type DiskFile } from '../../../src/env/disk/disk.ts'
+import { MemoryDisk } from '../../../src/env/disk/memory-disk.ts'
+import { silentLogger } from '../../../src/env/logger.ts'
+import { systemNetwork } from '../../../src/env/net/node-network.ts'
+import { systemRandom } from '../../../src/env/random.ts'
+import { inlineExecutor } from '../../../src/env/threads/executor.ts'
+import { systemClocks } from '../../../src/env/time/clock.ts'
+import { BrokerServer } from '../../../src/node/broker-server.ts'
+import { nodeProperties } from '../../../src/node/node-properties.ts'
+import { ApiKey } from '../../../src/protocol/api-keys.ts'
+import { ErrorCode } from '../../../src/protocol/errors.ts'
+import { buildBatch } from '../../../src/protocol/records/builder.ts'
+import { assertMatch } from '../../support/assert-match.ts'
+import type { Teardown } from '../../support/teardown.ts'
+import { until } from '../../support/until.ts'
+import { WireClient } from '../../support/wire-client.ts'
 
 const TOPIC = 'spread'
 
@@ -77,12 +77,14 @@ class Broker {
   readonly faults: Error[] = []
   #server: BrokerServer | undefined
   #client: WireClient | undefined
+  readonly disk: FailingDisk
+  readonly settings
 
   /** @param settings may change from one start to the next */
-  constructor(
-    readonly disk: FailingDisk,
-    readonly settings = new Map<string, string>(),
-  ) {}
+  constructor(disk: FailingDisk, settings = new Map<string, string>()) {
+    this.disk = disk
+    this.settings = settings
+  }
 
   async start(): Promise<this> {
     const { disk } = this

@@ -2,11 +2,11 @@ import fs from 'node:fs'
 import { join } from 'node:path'
 import { Kafka, logLevel } from 'kafkajs'
 import t from 'tap'
-import { silentLogger } from '../../../src/env/logger.js'
-import { startBroker, startCluster } from '../../../src/index.js'
-import { ageMetadataLog } from '../../support/storage/aged-metadata-log.js'
-import { temporaryDirectory } from '../../support/teardown.js'
-import { until } from '../../support/until.js'
+import { silentLogger } from '../../../src/env/logger.ts'
+import { startBroker, startCluster } from '../../../src/index.ts'
+import { ageMetadataLog } from '../../support/storage/aged-metadata-log.ts'
+import { temporaryDirectory } from '../../support/teardown.ts'
+import { until } from '../../support/until.ts'
 
 const records = [0, 1, 2, 3].map((partition) => ({ partition, value: 'v' }))
 const seed = { topics: { orders: { partitions: 4, records } } }

@@ -1,11 +1,11 @@
 import fs from 'node:fs'
 import { join } from 'node:path'
 import t, { type Test } from 'tap'
-import { startCluster } from '../../../src/index.js'
-import { ApiKey } from '../../../src/protocol/api-keys.js'
-import { skipOnWindows } from '../../support/platform.js'
-import { request } from '../../support/samsa-command.js'
-import { temporaryDirectory } from '../../support/teardown.js'
+import { startCluster } from '../../../src/index.ts'
+import { ApiKey } from '../../../src/protocol/api-keys.ts'
+import { skipOnWindows } from '../../support/platform.ts'
+import { request } from '../../support/samsa-command.ts'
+import { temporaryDirectory } from '../../support/teardown.ts'
 
 const SEGMENT = '00000000000000000000.log'
 

@@ -1,21 +1,21 @@
 import t from 'tap'
-import type { DiskFile } from '../../../src/env/disk/disk.js'
-import { MemoryDisk } from '../../../src/env/disk/memory-disk.js'
-import { type Random, seededRandom } from '../../../src/env/random.js'
-import { BrokerServer } from '../../../src/node/broker-server.js'
-import { ApiKey } from '../../../src/protocol/api-keys.js'
+import type { DiskFile } from '../../../src/env/disk/disk.ts'
+import { MemoryDisk } from '../../../src/env/disk/memory-disk.ts'
+import { type Random, seededRandom } from '../../../src/env/random.ts'
+import { BrokerServer } from '../../../src/node/broker-server.ts'
+import { ApiKey } from '../../../src/protocol/api-keys.ts'
 import {
   batchSize,
   buildBatch,
   CompressionType,
   isChecksumValid,
   recordsOf,
-} from '../../../src/protocol/records/index.js'
-import { BufferPool } from '../../../src/util/buffer-pool.js'
-import { RawClient, requestFrame } from '../../support/network/server-fixture.js'
-import { until } from '../../support/until.js'
-import { WireClient } from '../../support/wire-client.js'
-import { DIRECTORY, optionsOf } from './broker-options.js'
+} from '../../../src/protocol/records/index.ts'
+import { BufferPool } from '../../../src/util/buffer-pool.ts'
+import { RawClient, requestFrame } from '../../support/network/server-fixture.ts'
+import { until } from '../../support/until.ts'
+import { WireClient } from '../../support/wire-client.ts'
+import { DIRECTORY, optionsOf } from './broker-options.ts'
 
 const POISON = 0xdb
 const TOPIC = 'produced'

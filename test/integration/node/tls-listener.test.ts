@@ -4,32 +4,32 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { connect, createSecureContext } from 'node:tls'
 import t from 'tap'
-import { LATEST_VERSION } from '../../../src/client/node-client.js'
-import { SocketTransport } from '../../../src/client/socket-transport.js'
-import { MemoryDisk } from '../../../src/env/disk/memory-disk.js'
-import { type Logger, silentLogger } from '../../../src/env/logger.js'
-import { systemNetwork } from '../../../src/env/net/node-network.js'
-import type { TlsClient } from '../../../src/env/net/tls.js'
-import { systemRandom } from '../../../src/env/random.js'
-import { inlineExecutor } from '../../../src/env/threads/executor.js'
-import { systemClock, systemClocks } from '../../../src/env/time/clock.js'
-import { ConfigResourceType } from '../../../src/metadata/config/resource.js'
-import { BrokerServer } from '../../../src/node/broker-server.js'
-import { nodeProperties } from '../../../src/node/node-properties.js'
-import { ErrorCode } from '../../../src/protocol/errors.js'
+import { LATEST_VERSION } from '../../../src/client/node-client.ts'
+import { SocketTransport } from '../../../src/client/socket-transport.ts'
+import { MemoryDisk } from '../../../src/env/disk/memory-disk.ts'
+import { type Logger, silentLogger } from '../../../src/env/logger.ts'
+import { systemNetwork } from '../../../src/env/net/node-network.ts'
+import type { TlsClient } from '../../../src/env/net/tls.ts'
+import { systemRandom } from '../../../src/env/random.ts'
+import { inlineExecutor } from '../../../src/env/threads/executor.ts'
+import { systemClock, systemClocks } from '../../../src/env/time/clock.ts'
+import { ConfigResourceType } from '../../../src/metadata/config/resource.ts'
+import { BrokerServer } from '../../../src/node/broker-server.ts'
+import { nodeProperties } from '../../../src/node/node-properties.ts'
+import { ErrorCode } from '../../../src/protocol/errors.ts'
 import {
   IncrementalAlterConfigsRequest,
   IncrementalAlterConfigsResponse,
-} from '../../../src/protocol/schema/incremental-alter-configs.js'
-import { MetadataRequest, MetadataResponse } from '../../../src/protocol/schema/metadata.js'
+} from '../../../src/protocol/schema/incremental-alter-configs.ts'
+import { MetadataRequest, MetadataResponse } from '../../../src/protocol/schema/metadata.ts'
 import {
   Authority,
   EXPIRED_VALIDITY,
   type Identity,
-} from '../../../src/security/authority/authority.js'
-import { nameOf, signCertificate } from '../../../src/security/x509/certificate.js'
-import type { Teardown } from '../../support/teardown.js'
-import { until } from '../../support/until.js'
+} from '../../../src/security/authority/authority.ts'
+import { nameOf, signCertificate } from '../../../src/security/x509/certificate.ts'
+import type { Teardown } from '../../support/teardown.ts'
+import { until } from '../../support/until.ts'
 
 const MEGABYTE = 1024 * 1024
 const HOSTS = ['127.0.0.1', 'localhost']

@@ -1,6 +1,6 @@
-import type { ApiName } from '../../../src/protocol/api-keys.js'
-import type { Session } from '../../support/requests/session.js'
-import type { Grant } from './grants.js'
+import type { ApiName } from '../../../src/protocol/api-keys.ts'
+import type { Session } from '../../support/requests/session.ts'
+import type { Grant } from './grants.ts'
 
 /** The resources that exist before the requests. ACLs cover only those named `mine`. */
 export interface Resources {

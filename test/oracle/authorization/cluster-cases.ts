@@ -1,4 +1,4 @@
-import type { AuthorizationCase } from './case.js'
+import type { AuthorizationCase } from './case.ts'
 
 const RESOURCES = [
   { resourceType: 2, resourceName: 'mine' },

@@ -1,5 +1,5 @@
-import { ApiKey } from '../../../src/protocol/api-keys.js'
-import type { Session } from '../../support/requests/session.js'
+import { ApiKey } from '../../../src/protocol/api-keys.ts'
+import type { Session } from '../../support/requests/session.ts'
 
 /** The resource types with their wire codes and the operations that ACLs can allow on them. */
 const GRANTABLE = {

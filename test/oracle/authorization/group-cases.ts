@@ -1,7 +1,7 @@
-import { heartbeatBody } from '../../support/requests/consumer-requests.js'
-import { joinBody } from '../../support/requests/group-requests.js'
-import type { AuthorizationCase } from './case.js'
-import { NAMES } from './topic-cases.js'
+import { heartbeatBody } from '../../support/requests/consumer-requests.ts'
+import { joinBody } from '../../support/requests/group-requests.ts'
+import type { AuthorizationCase } from './case.ts'
+import { NAMES } from './topic-cases.ts'
 
 const GROUPS = ['mine', 'other']
 /** An unknown member id, so that an authorized request changes nothing. */

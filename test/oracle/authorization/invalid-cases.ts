@@ -1,7 +1,7 @@
-import { heartbeatBody } from '../../support/requests/consumer-requests.js'
-import { batchOf, NO_TOPIC_ID } from '../../support/requests/fixtures.js'
-import { joinBody } from '../../support/requests/group-requests.js'
-import type { AuthorizationCase } from './case.js'
+import { heartbeatBody } from '../../support/requests/consumer-requests.ts'
+import { batchOf, NO_TOPIC_ID } from '../../support/requests/fixtures.ts'
+import { joinBody } from '../../support/requests/group-requests.ts'
+import type { AuthorizationCase } from './case.ts'
 
 const created = { numPartitions: 1, replicationFactor: 1, assignments: [], configs: [] }
 const timeoutMs = 10_000

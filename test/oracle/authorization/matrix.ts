@@ -1,8 +1,8 @@
-import { ApiKey } from '../../../src/protocol/api-keys.js'
-import { ADMIN } from '../../support/requests/secured.js'
-import type { Session } from '../../support/requests/session.js'
-import type { AuthorizationCase, Resources } from './case.js'
-import { GRANTS, USER_WITHOUT_ACLS, userWith } from './grants.js'
+import { ApiKey } from '../../../src/protocol/api-keys.ts'
+import { ADMIN } from '../../support/requests/secured.ts'
+import type { Session } from '../../support/requests/session.ts'
+import type { AuthorizationCase, Resources } from './case.ts'
+import { GRANTS, USER_WITHOUT_ACLS, userWith } from './grants.ts'
 
 /** The user without ACLs, and one user for each single ACL. */
 const BASE_USERS = [USER_WITHOUT_ACLS, ...GRANTS.map((each) => userWith(each))]

@@ -1,5 +1,5 @@
-import { NO_TOPIC_ID } from '../../support/requests/fixtures.js'
-import type { AuthorizationCase } from './case.js'
+import { NO_TOPIC_ID } from '../../support/requests/fixtures.ts'
+import type { AuthorizationCase } from './case.ts'
 
 /** A wrong cluster id, so that an authorized request changes nothing. */
 const clusterId = 'anothers-cluster-00000'

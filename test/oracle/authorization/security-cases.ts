@@ -1,4 +1,4 @@
-import type { AuthorizationCase } from './case.js'
+import type { AuthorizationCase } from './case.ts'
 
 const ACL = { host: '*', operation: 3, permissionType: 3 }
 const principalType = 'User'

@@ -1,7 +1,7 @@
-import { ApiKey } from '../../../src/protocol/api-keys.js'
-import type { Session } from '../../support/requests/session.js'
-import type { AuthorizationCase, Resources } from './case.js'
-import { NAMES } from './topic-cases.js'
+import { ApiKey } from '../../../src/protocol/api-keys.ts'
+import type { Session } from '../../support/requests/session.ts'
+import type { AuthorizationCase, Resources } from './case.ts'
+import { NAMES } from './topic-cases.ts'
 
 const ABSENT_PARTITION = 7
 const memberId = 'stranger'

@@ -1,5 +1,5 @@
-import { statelessTopology, streamsBody } from '../../support/requests/streams-requests.js'
-import type { AuthorizationCase } from './case.js'
+import { statelessTopology, streamsBody } from '../../support/requests/streams-requests.ts'
+import type { AuthorizationCase } from './case.ts'
 
 /** Builds the heartbeat of an unknown member, without tasks. */
 const unknownMemberBody = (more: object) =>

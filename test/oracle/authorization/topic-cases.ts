@@ -1,7 +1,7 @@
-import { ApiKey } from '../../../src/protocol/api-keys.js'
-import { batchOf, NO_TOPIC_ID } from '../../support/requests/fixtures.js'
-import type { Session } from '../../support/requests/session.js'
-import type { AuthorizationCase, Resources } from './case.js'
+import { ApiKey } from '../../../src/protocol/api-keys.ts'
+import { batchOf, NO_TOPIC_ID } from '../../support/requests/fixtures.ts'
+import type { Session } from '../../support/requests/session.ts'
+import type { AuthorizationCase, Resources } from './case.ts'
 
 /** An existing and a missing topic, each with and without a matching ACL. */
 export const NAMES = ['mine', 'other', 'mine-absent', 'other-absent']

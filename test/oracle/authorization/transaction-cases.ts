@@ -1,5 +1,5 @@
-import type { AuthorizationCase } from './case.js'
-import { NAMES } from './topic-cases.js'
+import type { AuthorizationCase } from './case.ts'
+import { NAMES } from './topic-cases.ts'
 
 const IDS = ['mine', 'other']
 /** An unknown producer id, so that an authorized request changes nothing. */

@@ -1,4 +1,4 @@
-import { runTool } from '../../support/apache-kafka/apache-kafka.js'
+import { runTool } from '../../support/apache-kafka/apache-kafka.ts'
 
 /** Valid and invalid `kafka-acls.sh` arguments. */
 const COMMANDS = [

@@ -1,8 +1,8 @@
 // Records the decisions of Apache Kafka's authorizer for 10,000 queries:
 //   npx tsx test/oracle/authorizer/record.ts
 import { writeFileSync } from 'node:fs'
-import { apacheKafkaDecisions } from '../../support/authorizer/decisions.js'
-import { querySets } from '../../support/authorizer/queries.js'
+import { apacheKafkaDecisions } from '../../support/authorizer/decisions.ts'
+import { querySets } from '../../support/authorizer/queries.ts'
 
 const SEED = 4310
 const SETS = 100

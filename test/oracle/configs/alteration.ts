@@ -1,8 +1,8 @@
-import { ConfigResourceType } from '../../../src/metadata/config/resource.js'
-import { ApiKey } from '../../../src/protocol/api-keys.js'
-import { errorName } from '../../../src/protocol/errors.js'
-import type { Session } from '../../support/requests/session.js'
-import type { DescribedConfig } from './values.js'
+import { ConfigResourceType } from '../../../src/metadata/config/resource.ts'
+import { ApiKey } from '../../../src/protocol/api-keys.ts'
+import { errorName } from '../../../src/protocol/errors.ts'
+import type { Session } from '../../support/requests/session.ts'
+import type { DescribedConfig } from './values.ts'
 
 /** Kafka's `AlterConfigOp.OpType`, in the order of the ids. */
 export const OPERATIONS = ['SET', 'DELETE', 'APPEND', 'SUBTRACT'] as const
@@ -35,8 +35,11 @@ const MARKER: Resource = { resourceType: ConfigResourceType.CLIENT_METRICS, reso
 /** Runs alterations on one broker, and undoes each. */
 export class ConfigClient {
   #markers = 0
+  private readonly session: Session
 
-  constructor(private readonly session: Session) {}
+  constructor(session: Session) {
+    this.session = session
+  }
 
   async run({ resource, changes, before, validateOnly }: Alteration): Promise<Outcome> {
     const hasValue =

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util'
-import { ConfigResourceType } from '../../../src/metadata/config/resource.js'
-import type { Alteration, Outcome } from './alteration.js'
+import { ConfigResourceType } from '../../../src/metadata/config/resource.ts'
+import type { Alteration, Outcome } from './alteration.ts'
 
 /** A documented difference. The patterns match `NAME=VALUE` and each broker's `ERROR: message`. */
 export interface Deviation {

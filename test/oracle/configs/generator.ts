@@ -1,16 +1,16 @@
-import { brokerConfigs, brokerQuotaConfigs } from '../../../src/metadata/config/broker-configs.js'
-import type { ConfigTable } from '../../../src/metadata/config/config-def.js'
-import { groupConfigs } from '../../../src/metadata/config/group-configs.js'
-import { ConfigResourceType } from '../../../src/metadata/config/resource.js'
-import { topicConfigs } from '../../../src/metadata/config/topic-configs.js'
+import { brokerConfigs, brokerQuotaConfigs } from '../../../src/metadata/config/broker-configs.ts'
+import type { ConfigTable } from '../../../src/metadata/config/config-def.ts'
+import { groupConfigs } from '../../../src/metadata/config/group-configs.ts'
+import { ConfigResourceType } from '../../../src/metadata/config/resource.ts'
+import { topicConfigs } from '../../../src/metadata/config/topic-configs.ts'
 import {
   type Alteration,
   type Change,
   OPERATIONS,
   type Outcome,
   type Resource,
-} from './alteration.js'
-import { boundaryValues, type DescribedConfig, oddLists, Type, valuesInMessage } from './values.js'
+} from './alteration.ts'
+import { boundaryValues, type DescribedConfig, oddLists, Type, valuesInMessage } from './values.ts'
 
 const { TOPIC, BROKER, BROKER_LOGGER, CLIENT_METRICS, GROUP } = ConfigResourceType
 

@@ -1,11 +1,11 @@
-import { SocketTransport } from '../../../src/client/socket-transport.js'
-import type { Network, NetworkAddress } from '../../../src/env/net/network.js'
-import { seededRandom } from '../../../src/env/random.js'
-import type { Clock } from '../../../src/env/time/clock.js'
-import { ApiKey, type ApiName } from '../../../src/protocol/api-keys.js'
-import { apis } from '../../../src/protocol/apis.js'
-import type { Body } from '../../support/requests/session.js'
-import { STREAMS_IMMEDIATE_ASSIGNMENT } from '../../support/requests/streams-requests.js'
+import { SocketTransport } from '../../../src/client/socket-transport.ts'
+import type { Network, NetworkAddress } from '../../../src/env/net/network.ts'
+import { seededRandom } from '../../../src/env/random.ts'
+import type { Clock } from '../../../src/env/time/clock.ts'
+import { ApiKey, type ApiName } from '../../../src/protocol/api-keys.ts'
+import { apis } from '../../../src/protocol/apis.ts'
+import type { Body } from '../../support/requests/session.ts'
+import { STREAMS_IMMEDIATE_ASSIGNMENT } from '../../support/requests/streams-requests.ts'
 
 /** Node 1 leads every partition, node 2 follows it, and node 3 is the active controller. */
 export const NODES = [1, 2, 3]

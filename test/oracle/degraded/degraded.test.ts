@@ -1,11 +1,11 @@
 // Compares samsa's error codes and waits in degraded clusters with those that record.ts has recorded.
 import { readFileSync } from 'node:fs'
 import t from 'tap'
-import { apis } from '../../../src/protocol/apis.js'
-import { documentedIds } from '../support/deviations.js'
-import { expectedDifferences } from './expected-differences.js'
-import { withSamsa } from './samsa-cluster.js'
-import { type Results, recordingOf, resultsIn, type State, states } from './states.js'
+import { apis } from '../../../src/protocol/apis.ts'
+import { documentedIds } from '../support/deviations.ts'
+import { expectedDifferences } from './expected-differences.ts'
+import { withSamsa } from './samsa-cluster.ts'
+import { type Results, recordingOf, resultsIn, type State, states } from './states.ts'
 
 const recorded = (state: State): Results => JSON.parse(readFileSync(recordingOf(state), 'utf8'))
 

@@ -1,4 +1,4 @@
-import type { Results } from './states.js'
+import type { Results } from './states.ts'
 
 interface ExpectedDifference {
   /** The anchor of its entry in docs/deviations.md. */

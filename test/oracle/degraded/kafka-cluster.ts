@@ -3,17 +3,17 @@ import { mkdtemp, rm } from 'node:fs/promises'
 import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { systemNetwork } from '../../../src/env/net/node-network.js'
-import { systemClock } from '../../../src/env/time/clock.js'
-import { defaultVersion } from '../../../src/metadata/metadata-versions.js'
+import { systemNetwork } from '../../../src/env/net/node-network.ts'
+import { systemClock } from '../../../src/env/time/clock.ts'
+import { defaultVersion } from '../../../src/metadata/metadata-versions.ts'
 import {
   type ApacheKafka,
   installApacheKafka,
   launchApacheKafka,
   reachable,
-} from '../../support/apache-kafka/apache-kafka.js'
-import { freePort } from '../../support/ports.js'
-import { type Cluster, type Listener, NODES, propertiesOf, type Settings } from './cluster.js'
+} from '../../support/apache-kafka/apache-kafka.ts'
+import { freePort } from '../../support/ports.ts'
+import { type Cluster, type Listener, NODES, propertiesOf, type Settings } from './cluster.ts'
 
 const HOST = '127.0.0.1'
 

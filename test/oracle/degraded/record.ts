@@ -2,8 +2,8 @@
 //
 //   npx tsx test/oracle/degraded/record.ts [STATE...]
 import { writeFile } from 'node:fs/promises'
-import { withKafka } from './kafka-cluster.js'
-import { recordingOf, resultsIn, states } from './states.js'
+import { withKafka } from './kafka-cluster.ts'
+import { recordingOf, resultsIn, states } from './states.ts'
 
 const names = process.argv.slice(2)
 const unknown = names.find((name) => !states.some((state) => state.name === name))

@@ -1,19 +1,19 @@
-import type { ApiName } from '../../../src/protocol/api-keys.js'
-import { heartbeatBody } from '../../support/requests/consumer-requests.js'
-import { batchOf, NO_TOPIC_ID } from '../../support/requests/fixtures.js'
-import { joinBody, syncBody } from '../../support/requests/group-requests.js'
-import type { Body } from '../../support/requests/session.js'
-import { streamsBody } from '../../support/requests/streams-requests.js'
-import { addBody, transactionalBatch } from '../../support/requests/transaction-requests.js'
-import { clusterCases } from '../authorization/cluster-cases.js'
-import { groupCases } from '../authorization/group-cases.js'
-import { nodeCases } from '../authorization/node-cases.js'
-import { securityCases } from '../authorization/security-cases.js'
-import { shareCases } from '../authorization/share-cases.js'
-import { streamsCases } from '../authorization/streams-cases.js'
-import { topicCases } from '../authorization/topic-cases.js'
-import { transactionCases } from '../authorization/transaction-cases.js'
-import { FOREVER_MS } from './cluster.js'
+import type { ApiName } from '../../../src/protocol/api-keys.ts'
+import { heartbeatBody } from '../../support/requests/consumer-requests.ts'
+import { batchOf, NO_TOPIC_ID } from '../../support/requests/fixtures.ts'
+import { joinBody, syncBody } from '../../support/requests/group-requests.ts'
+import type { Body } from '../../support/requests/session.ts'
+import { streamsBody } from '../../support/requests/streams-requests.ts'
+import { addBody, transactionalBatch } from '../../support/requests/transaction-requests.ts'
+import { clusterCases } from '../authorization/cluster-cases.ts'
+import { groupCases } from '../authorization/group-cases.ts'
+import { nodeCases } from '../authorization/node-cases.ts'
+import { securityCases } from '../authorization/security-cases.ts'
+import { shareCases } from '../authorization/share-cases.ts'
+import { streamsCases } from '../authorization/streams-cases.ts'
+import { topicCases } from '../authorization/topic-cases.ts'
+import { transactionCases } from '../authorization/transaction-cases.ts'
+import { FOREVER_MS } from './cluster.ts'
 import {
   type Fixture,
   LONG_SESSION,
@@ -22,7 +22,7 @@ import {
   produceTo,
   shareState,
   topicOn,
-} from './fixture.js'
+} from './fixture.ts'
 
 /** An API, a version, a label and a body. The last item selects further values to compare. */
 export type Request = readonly [ApiName, number, string, object, ((response: Body) => unknown)?]

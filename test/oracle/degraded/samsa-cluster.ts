@@ -1,11 +1,11 @@
-import { silentLogger } from '../../../src/env/logger.js'
-import { seededRandom } from '../../../src/env/random.js'
-import { SimulatedDisk } from '../../../src/env/simulated/simulated-disk.js'
-import { inlineExecutor } from '../../../src/env/threads/executor.js'
-import { BrokerServer } from '../../../src/node/broker-server.js'
-import { CLUSTER_ID } from '../../support/apache-kafka/apache-kafka.js'
-import { ProcessClock } from '../../support/process-clock.js'
-import { VirtualWorld } from '../../support/virtual-world.js'
+import { silentLogger } from '../../../src/env/logger.ts'
+import { seededRandom } from '../../../src/env/random.ts'
+import { SimulatedDisk } from '../../../src/env/simulated/simulated-disk.ts'
+import { inlineExecutor } from '../../../src/env/threads/executor.ts'
+import { BrokerServer } from '../../../src/node/broker-server.ts'
+import { CLUSTER_ID } from '../../support/apache-kafka/apache-kafka.ts'
+import { ProcessClock } from '../../support/process-clock.ts'
+import { VirtualWorld } from '../../support/virtual-world.ts'
 import {
   ACTIVE_CONTROLLER,
   type Cluster,
@@ -14,7 +14,7 @@ import {
   NODES,
   propertiesOf,
   type Settings,
-} from './cluster.js'
+} from './cluster.ts'
 
 const CLIENT = 'client'
 const PORTS = { PLAINTEXT: 9092, CONTROLLER: 9093 }

@@ -1,7 +1,7 @@
-import { NetworkError } from '../../../src/env/net/network.js'
-import { pause } from '../../../src/env/time/clock.js'
-import { ErrorCode, errorName, KafkaError } from '../../../src/protocol/errors.js'
-import { errorCodesIn } from '../../support/requests/expected-errors.js'
+import { NetworkError } from '../../../src/env/net/network.ts'
+import { pause } from '../../../src/env/time/clock.ts'
+import { ErrorCode, errorName, KafkaError } from '../../../src/protocol/errors.ts'
+import { errorCodesIn } from '../../support/requests/expected-errors.ts'
 import {
   ACTIVE_CONTROLLER,
   type Cluster,
@@ -9,8 +9,8 @@ import {
   FOREVER_MS,
   type Listener,
   type Settings,
-} from './cluster.js'
-import { createFixture, type Fixture, type Persist, persistOn } from './fixture.js'
+} from './cluster.ts'
+import { createFixture, type Fixture, type Persist, persistOn } from './fixture.ts'
 import {
   automaticCreation,
   creation,
@@ -23,7 +23,7 @@ import {
   UNREGISTRATION,
   writes,
   writesOf,
-} from './requests.js'
+} from './requests.ts'
 
 /** A response that takes longer counts as waiting. It is below the shortest timeout, samsa's 2 s for automatic creation. */
 const WAIT_MS = 1500
@@ -34,12 +34,15 @@ export type Results = Record<string, string>
 /** Sends each request on its own connection, as soon as the previous one has a response or waits. */
 class Probe {
   readonly #results = new Map<string, Promise<string | undefined>>()
+  readonly cluster: Cluster
+  readonly fixture: Fixture
+  readonly persist: Persist
 
-  constructor(
-    readonly cluster: Cluster,
-    readonly fixture: Fixture,
-    readonly persist: Persist,
-  ) {}
+  constructor(cluster: Cluster, fixture: Fixture, persist: Persist) {
+    this.cluster = cluster
+    this.fixture = fixture
+    this.persist = persist
+  }
 
   async send(requests: readonly Request[], node = 1, listener: Listener = 'PLAINTEXT') {
     const target = `${listener === 'CONTROLLER' ? 'controller' : 'broker'} ${node}`

@@ -3,12 +3,12 @@ import { once } from 'node:events'
 import { createInterface } from 'node:readline'
 import { setTimeout as after } from 'node:timers/promises'
 import type kafkajs from 'kafkajs'
-import { javaCommand, kill } from '../../support/clients/java.js'
-import { disconnectPermanently } from '../../support/clients/kafkajs.js'
-import { Copier, clientOf, PARTITIONS, TOPIC as STEPS } from '../../support/copier.js'
-import type { Teardown } from '../../support/teardown.js'
-import { until } from '../../support/until.js'
-import { Sequence, TIMEOUT_MS } from './sequence.js'
+import { javaCommand, kill } from '../../support/clients/java.ts'
+import { disconnectPermanently } from '../../support/clients/kafkajs.ts'
+import { Copier, clientOf, PARTITIONS, TOPIC as STEPS } from '../../support/copier.ts'
+import type { Teardown } from '../../support/teardown.ts'
+import { until } from '../../support/until.ts'
+import { Sequence, TIMEOUT_MS } from './sequence.ts'
 
 /** librdkafka produces to this topic, and the Java client copies it to {@link COPIED}. */
 const NUMBERS = 'numbers'
@@ -60,12 +60,15 @@ export class Clients {
   #last = { written: -1, steps: -1 }
   #copying: Promise<void> = Promise.resolve()
   #step: Promise<void> = Promise.resolve()
+  private readonly t: Teardown
+  private readonly bootstrap: readonly string[]
+  private readonly kafka: kafkajs.Kafka
 
-  private constructor(
-    private readonly t: Teardown,
-    private readonly bootstrap: readonly string[],
-    private readonly kafka: kafkajs.Kafka,
-  ) {}
+  private constructor(t: Teardown, bootstrap: readonly string[], kafka: kafkajs.Kafka) {
+    this.t = t
+    this.bootstrap = bootstrap
+    this.kafka = kafka
+  }
 
   /** @param classes the directory of the compiled Java programs */
   static async start(t: Teardown, bootstrap: readonly string[], classes: string): Promise<Clients> {

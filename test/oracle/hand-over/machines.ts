@@ -1,9 +1,9 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { createCommands } from '../../support/apache-kafka/shell-commands.js'
-import type { Snippet } from '../../support/doc-snippets.js'
-import { run } from '../../support/run.js'
-import { until } from '../../support/until.js'
+import { createCommands } from '../../support/apache-kafka/shell-commands.ts'
+import type { Snippet } from '../../support/doc-snippets.ts'
+import { run } from '../../support/run.ts'
+import { until } from '../../support/until.ts'
 
 const COMMAND_TIMEOUT_MS = 240_000
 const DATA_PATH = '/var/lib/kafka'
@@ -12,11 +12,10 @@ const DATA_PATH = '/var/lib/kafka'
 export class Machines {
   readonly #names = new Map<string, string>()
   readonly #bin: string
+  private readonly directory: string
 
-  constructor(
-    private readonly directory: string,
-    count: number,
-  ) {
+  constructor(directory: string, count: number) {
+    this.directory = directory
     this.#bin = createCommands(directory)
     for (let node = 1; node <= count; node++) mkdirSync(this.folder(node))
   }

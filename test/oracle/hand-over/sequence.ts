@@ -1,4 +1,4 @@
-import { until } from '../../support/until.js'
+import { until } from '../../support/until.ts'
 
 /** The time that clients may need to resume on a busy machine. */
 export const TIMEOUT_MS = 200_000
@@ -9,8 +9,11 @@ export class Sequence {
   readonly #distinct = new Set<number>()
   /** Numbers up to `upTo` are committed, and must not recur from index `after` on. */
   #settled = { upTo: -1, after: 0 }
+  readonly name: string
 
-  constructor(readonly name: string) {}
+  constructor(name: string) {
+    this.name = name
+  }
 
   receive(number: number): void {
     this.#numbers.push(number)

@@ -1,6 +1,6 @@
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
-import type { Teardown } from '../../support/teardown.js'
+import type { Teardown } from '../../support/teardown.ts'
 
 /** Runs `producer.py`, an idempotent producer that writes 0, 1, 2 and so on. */
 export class Writer {

@@ -2,12 +2,12 @@
 import { readFileSync } from 'node:fs'
 import { gunzipSync } from 'node:zlib'
 import type { Test } from 'tap'
-import * as batch from '../../../src/protocol/records/batch.js'
-import { shownRecords } from '../../../src/protocol/records/record.js'
-import { murmur2 } from '../../../src/tools/cluster-client/partitioner.js'
-import { RECORD_TIMESTAMP_MS } from '../../support/requests/fixtures.js'
-import type { Body } from '../../support/requests/session.js'
-import { responsesOf } from './responses.js'
+import * as batch from '../../../src/protocol/records/batch.ts'
+import { shownRecords } from '../../../src/protocol/records/record.ts'
+import { murmur2 } from '../../../src/tools/cluster-client/partitioner.ts'
+import { RECORD_TIMESTAMP_MS } from '../../support/requests/fixtures.ts'
+import type { Body } from '../../support/requests/session.ts'
+import { responsesOf } from './responses.ts'
 
 export const ALGORITHM_CHECKS: Readonly<Record<string, (t: Test) => void | Promise<void>>> = {
   'The partition of a key': keyPartitions,

@@ -1,5 +1,5 @@
-import type { Body, Exchange } from '../../support/requests/session.js'
-import { readRecording } from '../support/recordings.js'
+import type { Body, Exchange } from '../../support/requests/session.ts'
+import { readRecording } from '../support/recordings.ts'
 
 const recordings = new Map<string, readonly Exchange[]>()
 

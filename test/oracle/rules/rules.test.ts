@@ -1,13 +1,13 @@
 // Checks the rules of the protocol reference against responses and files from Apache Kafka.
 import { isDeepStrictEqual } from 'node:util'
 import t from 'tap'
-import { ErrorCode } from '../../../src/protocol/errors.js'
-import { ruleChapters } from '../../../src/tools/protocol-reference/rules.js'
-import { errorMismatch, parseLabel } from '../../support/requests/expected-errors.js'
-import { ALGORITHM_CHECKS } from './algorithm-checks.js'
-import { FILE_CHECKS } from './file-checks.js'
-import { RECORDED_STEPS, type RecordedStep } from './recorded-steps.js'
-import { responsesOf } from './responses.js'
+import { ErrorCode } from '../../../src/protocol/errors.ts'
+import { ruleChapters } from '../../../src/tools/protocol-reference/rules.ts'
+import { errorMismatch, parseLabel } from '../../support/requests/expected-errors.ts'
+import { ALGORITHM_CHECKS } from './algorithm-checks.ts'
+import { FILE_CHECKS } from './file-checks.ts'
+import { RECORDED_STEPS, type RecordedStep } from './recorded-steps.ts'
+import { responsesOf } from './responses.ts'
 
 const rules = ruleChapters.flatMap((chapter) => chapter.rules)
 const checks = { ...ALGORITHM_CHECKS, ...FILE_CHECKS }

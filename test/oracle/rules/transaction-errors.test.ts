@@ -1,10 +1,10 @@
 // Checks the error table of docs/protocol/exactly-once.md against Apache Kafka's recorded responses.
 import t from 'tap'
-import { errorRows } from '../../../scripts/docs/protocol-pages/transaction-errors.js'
-import { errorName } from '../../../src/protocol/errors.js'
-import { errorCodesIn } from '../../support/requests/expected-errors.js'
-import { scripts } from '../scripts/index.js'
-import { readRecording } from '../support/recordings.js'
+import { errorRows } from '../../../scripts/docs/protocol-pages/transaction-errors.ts'
+import { errorName } from '../../../src/protocol/errors.ts'
+import { errorCodesIn } from '../../support/requests/expected-errors.ts'
+import { scripts } from '../scripts/index.ts'
+import { readRecording } from '../support/recordings.ts'
 
 /** The errors that the Java client handles, but that no request provokes from a healthy Kafka 4 broker. */
 const NOT_PROVOKED = [

@@ -1,6 +1,6 @@
-import { ApiKey } from '../../../src/protocol/api-keys.js'
-import { apis } from '../../../src/protocol/apis.js'
-import type { Script } from '../support/script.js'
+import { ApiKey } from '../../../src/protocol/api-keys.ts'
+import { apis } from '../../../src/protocol/apis.ts'
+import type { Script } from '../support/script.ts'
 
 const SOFTWARE = { clientSoftwareName: 'oracle', clientSoftwareVersion: '1.0' }
 

@@ -1,5 +1,5 @@
-import { ApiKey } from '../../../src/protocol/api-keys.js'
-import { IMMEDIATE_ASSIGNMENT, Member } from '../../support/requests/consumer-requests.js'
+import { ApiKey } from '../../../src/protocol/api-keys.ts'
+import { IMMEDIATE_ASSIGNMENT, Member } from '../../support/requests/consumer-requests.ts'
 import {
   batchOf,
   createTopic,
@@ -7,9 +7,9 @@ import {
   prepareTransactions,
   produceTo,
   WITHOUT_RETENTION,
-} from '../../support/requests/fixtures.js'
-import { ADMIN, secured } from '../../support/requests/secured.js'
-import type { Body, Session } from '../../support/requests/session.js'
+} from '../../support/requests/fixtures.ts'
+import { ADMIN, secured } from '../../support/requests/secured.ts'
+import type { Body, Session } from '../../support/requests/session.ts'
 import {
   addBody,
   initBody,
@@ -18,9 +18,9 @@ import {
   produceBody,
   producerOf,
   transactionalBatch,
-} from '../../support/requests/transaction-requests.js'
-import { awaitAcls, creation } from '../authorization/grants.js'
-import type { Script } from '../support/script.js'
+} from '../../support/requests/transaction-requests.ts'
+import { awaitAcls, creation } from '../authorization/grants.ts'
+import type { Script } from '../support/script.ts'
 
 const ALICE = { as: 'alice' }
 
@@ -48,8 +48,11 @@ export const authorizationChanges: Script = {
 /** The ACLs of the user alice. */
 class UserAcls {
   readonly #grants = new Set<string>()
+  private readonly t: Session
 
-  constructor(private readonly t: Session) {}
+  constructor(t: Session) {
+    this.t = t
+  }
 
   /** Creates and deletes ACLs so that the user has exactly these. */
   async set(...names: readonly string[]): Promise<void> {

@@ -1,5 +1,5 @@
-import { ApiKey } from '../../../src/protocol/api-keys.js'
-import { heartbeatBody } from '../../support/requests/consumer-requests.js'
+import { ApiKey } from '../../../src/protocol/api-keys.ts'
+import { heartbeatBody } from '../../support/requests/consumer-requests.ts'
 import {
   batchOf,
   createTopic,
@@ -8,27 +8,27 @@ import {
   prepareTransactions,
   produceTo,
   WITHOUT_RETENTION,
-} from '../../support/requests/fixtures.js'
-import { ADMIN, secured } from '../../support/requests/secured.js'
-import type { Body, Session } from '../../support/requests/session.js'
+} from '../../support/requests/fixtures.ts'
+import { ADMIN, secured } from '../../support/requests/secured.ts'
+import type { Body, Session } from '../../support/requests/session.ts'
 import {
   STREAMS_IMMEDIATE_ASSIGNMENT,
   statelessTopology,
   streamsBody,
-} from '../../support/requests/streams-requests.js'
-import { addPartitions, initProducer } from '../../support/requests/transaction-requests.js'
-import type { Resources } from '../authorization/case.js'
-import { clusterCases } from '../authorization/cluster-cases.js'
-import { grant } from '../authorization/grants.js'
-import { groupCases } from '../authorization/group-cases.js'
-import { invalidCases } from '../authorization/invalid-cases.js'
-import { requestAsEveryUser, usersOf } from '../authorization/matrix.js'
-import { securityCases } from '../authorization/security-cases.js'
-import { shareCases } from '../authorization/share-cases.js'
-import { streamsCases } from '../authorization/streams-cases.js'
-import { topicCases } from '../authorization/topic-cases.js'
-import { transactionCases } from '../authorization/transaction-cases.js'
-import type { Script } from '../support/script.js'
+} from '../../support/requests/streams-requests.ts'
+import { addPartitions, initProducer } from '../../support/requests/transaction-requests.ts'
+import type { Resources } from '../authorization/case.ts'
+import { clusterCases } from '../authorization/cluster-cases.ts'
+import { grant } from '../authorization/grants.ts'
+import { groupCases } from '../authorization/group-cases.ts'
+import { invalidCases } from '../authorization/invalid-cases.ts'
+import { requestAsEveryUser, usersOf } from '../authorization/matrix.ts'
+import { securityCases } from '../authorization/security-cases.ts'
+import { shareCases } from '../authorization/share-cases.ts'
+import { streamsCases } from '../authorization/streams-cases.ts'
+import { topicCases } from '../authorization/topic-cases.ts'
+import { transactionCases } from '../authorization/transaction-cases.ts'
+import type { Script } from '../support/script.ts'
 
 const CASES = [
   ...topicCases,

@@ -1,7 +1,7 @@
-import { brokerConfigs } from '../../../src/metadata/config/broker-configs.js'
-import { ApiKey } from '../../../src/protocol/api-keys.js'
-import type { RequestOptions, Session } from '../../support/requests/session.js'
-import { type Script, versionsOf } from '../support/script.js'
+import { brokerConfigs } from '../../../src/metadata/config/broker-configs.ts'
+import { ApiKey } from '../../../src/protocol/api-keys.ts'
+import type { RequestOptions, Session } from '../../support/requests/session.ts'
+import { type Script, versionsOf } from '../support/script.ts'
 
 const BROKER = 4
 const BROKER_LOGGER = 8

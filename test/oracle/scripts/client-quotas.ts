@@ -1,6 +1,6 @@
-import { ApiKey } from '../../../src/protocol/api-keys.js'
-import type { Session } from '../../support/requests/session.js'
-import { type Script, versionsOf } from '../support/script.js'
+import { ApiKey } from '../../../src/protocol/api-keys.ts'
+import type { Session } from '../../support/requests/session.ts'
+import { type Script, versionsOf } from '../support/script.ts'
 
 type Entity = Readonly<Record<string, string | null>>
 type Quotas = Readonly<Record<string, number | null>>

@@ -1,16 +1,16 @@
 import { gzipSync } from 'node:zlib'
-import { ApiKey } from '../../../src/protocol/api-keys.js'
+import { ApiKey } from '../../../src/protocol/api-keys.ts'
 import {
   CompressionType,
   compress,
   HEADER_SIZE,
   LOG_OVERHEAD,
   updateChecksum,
-} from '../../../src/protocol/records/index.js'
-import { xxHash32 } from '../../../src/protocol/records/lz4.js'
-import { batchOf, createTopic, WITHOUT_RETENTION } from '../../support/requests/fixtures.js'
-import type { RequestOptions, Session } from '../../support/requests/session.js'
-import type { Script } from '../support/script.js'
+} from '../../../src/protocol/records/index.ts'
+import { xxHash32 } from '../../../src/protocol/records/lz4.ts'
+import { batchOf, createTopic, WITHOUT_RETENTION } from '../../support/requests/fixtures.ts'
+import type { RequestOptions, Session } from '../../support/requests/session.ts'
+import type { Script } from '../support/script.ts'
 
 type Bytes = readonly (number | Buffer)[]
 

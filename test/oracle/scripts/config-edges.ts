@@ -1,8 +1,8 @@
-import { createTopic } from '../../support/requests/fixtures.js'
-import { type Alteration, type Change, ConfigClient } from '../configs/alteration.js'
-import { comparable } from '../configs/differences.js'
-import { RESOURCES, TOPIC_NAME } from '../configs/generator.js'
-import type { Script } from '../support/script.js'
+import { createTopic } from '../../support/requests/fixtures.ts'
+import { type Alteration, type Change, ConfigClient } from '../configs/alteration.ts'
+import { comparable } from '../configs/differences.ts'
+import { RESOURCES, TOPIC_NAME } from '../configs/generator.ts'
+import type { Script } from '../support/script.ts'
 
 const CASES: readonly (readonly [resource: string, change: Change, before?: string])[] = [
   ['client metrics', ['APPEND', 'metrics', 'a']],

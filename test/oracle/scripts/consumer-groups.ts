@@ -1,4 +1,4 @@
-import { ApiKey } from '../../../src/protocol/api-keys.js'
+import { ApiKey } from '../../../src/protocol/api-keys.ts'
 import {
   describeConsumers,
   heartbeatBody,
@@ -7,11 +7,11 @@ import {
   LEAVE,
   LEAVE_STATIC,
   Member,
-} from '../../support/requests/consumer-requests.js'
-import { NO_TOPIC_ID, prepareEveryGroup, UNKNOWN_ID } from '../../support/requests/fixtures.js'
-import type { Body, Session } from '../../support/requests/session.js'
-import { type Script, topicName, versionsOf } from '../support/script.js'
-import { createGroupTopic } from '../support/topic-order.js'
+} from '../../support/requests/consumer-requests.ts'
+import { NO_TOPIC_ID, prepareEveryGroup, UNKNOWN_ID } from '../../support/requests/fixtures.ts'
+import type { Body, Session } from '../../support/requests/session.ts'
+import { type Script, topicName, versionsOf } from '../support/script.ts'
+import { createGroupTopic } from '../support/topic-order.ts'
 
 /** Consumer groups (KIP-848): request validation, epochs, and the life cycle of one member. */
 export const consumerGroups: Script = {

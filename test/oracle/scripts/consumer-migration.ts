@@ -1,4 +1,4 @@
-import { ApiKey } from '../../../src/protocol/api-keys.js'
+import { ApiKey } from '../../../src/protocol/api-keys.ts'
 import {
   classicAssignment,
   describeConsumers,
@@ -6,13 +6,13 @@ import {
   IMMEDIATE_ASSIGNMENT,
   Member,
   type OwnedPartitions,
-} from '../../support/requests/consumer-requests.js'
-import { prepareEveryGroup, UNKNOWN_ID } from '../../support/requests/fixtures.js'
-import { joinBody, PROTOCOL_METADATA, syncBody } from '../../support/requests/group-requests.js'
-import type { Body, Session } from '../../support/requests/session.js'
-import { ClassicMember } from '../support/classic-member.js'
-import { type Script, topicName, versionsOf } from '../support/script.js'
-import { createTopicsInOrder } from '../support/topic-order.js'
+} from '../../support/requests/consumer-requests.ts'
+import { prepareEveryGroup, UNKNOWN_ID } from '../../support/requests/fixtures.ts'
+import { joinBody, PROTOCOL_METADATA, syncBody } from '../../support/requests/group-requests.ts'
+import type { Body, Session } from '../../support/requests/session.ts'
+import { ClassicMember } from '../support/classic-member.ts'
+import { type Script, topicName, versionsOf } from '../support/script.ts'
+import { createTopicsInOrder } from '../support/topic-order.ts'
 
 /** Online migration of groups from the classic protocol to the consumer protocol and back. */
 export const consumerMigration: Script = {

@@ -1,20 +1,20 @@
-import { ApiKey } from '../../../src/protocol/api-keys.js'
+import { ApiKey } from '../../../src/protocol/api-keys.ts'
 import {
   describeConsumers,
   IMMEDIATE_ASSIGNMENT,
   Member,
-} from '../../support/requests/consumer-requests.js'
+} from '../../support/requests/consumer-requests.ts'
 import {
   prepareEveryGroup,
   prepareTransactions,
   UNKNOWN_ID,
   withTopicIds,
-} from '../../support/requests/fixtures.js'
-import { join, joinBody, syncBody } from '../../support/requests/group-requests.js'
-import type { Session } from '../../support/requests/session.js'
-import { endTransaction, initProducer } from '../../support/requests/transaction-requests.js'
-import { type Script, topicName, versionsOf } from '../support/script.js'
-import { createGroupTopic } from '../support/topic-order.js'
+} from '../../support/requests/fixtures.ts'
+import { join, joinBody, syncBody } from '../../support/requests/group-requests.ts'
+import type { Session } from '../../support/requests/session.ts'
+import { endTransaction, initProducer } from '../../support/requests/transaction-requests.ts'
+import { type Script, topicName, versionsOf } from '../support/script.ts'
+import { createGroupTopic } from '../support/topic-order.ts'
 
 /** Offsets of consumer groups, and admin requests for classic and consumer groups. */
 export const consumerOffsets: Script = {

@@ -1,15 +1,15 @@
-import { ApiKey } from '../../../src/protocol/api-keys.js'
+import { ApiKey } from '../../../src/protocol/api-keys.ts'
 import {
   describeConsumers,
   heartbeatBody,
   IMMEDIATE_ASSIGNMENT,
   Member,
-} from '../../support/requests/consumer-requests.js'
-import { prepareEveryGroup } from '../../support/requests/fixtures.js'
-import { join, joinBody, syncBody } from '../../support/requests/group-requests.js'
-import type { Session } from '../../support/requests/session.js'
-import type { Script } from '../support/script.js'
-import { createGroupTopic } from '../support/topic-order.js'
+} from '../../support/requests/consumer-requests.ts'
+import { prepareEveryGroup } from '../../support/requests/fixtures.ts'
+import { join, joinBody, syncBody } from '../../support/requests/group-requests.ts'
+import type { Session } from '../../support/requests/session.ts'
+import type { Script } from '../support/script.ts'
+import { createGroupTopic } from '../support/topic-order.ts'
 
 function policy(value: string): Script {
   return {

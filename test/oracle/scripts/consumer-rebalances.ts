@@ -1,14 +1,14 @@
-import { ApiKey } from '../../../src/protocol/api-keys.js'
+import { ApiKey } from '../../../src/protocol/api-keys.ts'
 import {
   describeConsumers,
   IMMEDIATE_ASSIGNMENT,
   Member,
   settle,
-} from '../../support/requests/consumer-requests.js'
-import { createTopic, prepareEveryGroup } from '../../support/requests/fixtures.js'
-import type { Body, RequestOptions, Session } from '../../support/requests/session.js'
-import type { Script } from '../support/script.js'
-import { createTopicsInOrder } from '../support/topic-order.js'
+} from '../../support/requests/consumer-requests.ts'
+import { createTopic, prepareEveryGroup } from '../../support/requests/fixtures.ts'
+import type { Body, RequestOptions, Session } from '../../support/requests/session.ts'
+import type { Script } from '../support/script.ts'
+import { createTopicsInOrder } from '../support/topic-order.ts'
 
 /** Revocation and assignment in consumer groups with several members. */
 export const consumerRebalances: Script = {

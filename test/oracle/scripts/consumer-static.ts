@@ -5,11 +5,11 @@ import {
   LEAVE_STATIC,
   Member,
   settle,
-} from '../../support/requests/consumer-requests.js'
-import { prepareEveryGroup } from '../../support/requests/fixtures.js'
-import type { Body, Session } from '../../support/requests/session.js'
-import type { Script } from '../support/script.js'
-import { createTopicsInOrder } from '../support/topic-order.js'
+} from '../../support/requests/consumer-requests.ts'
+import { prepareEveryGroup } from '../../support/requests/fixtures.ts'
+import type { Body, Session } from '../../support/requests/session.ts'
+import type { Script } from '../support/script.ts'
+import { createTopicsInOrder } from '../support/topic-order.ts'
 
 /** Static members of consumer groups, and subscriptions by regular expressions. */
 export const consumerStatic: Script = {

@@ -1,14 +1,14 @@
-import { ApiKey } from '../../../src/protocol/api-keys.js'
-import { IMMEDIATE_ASSIGNMENT, Member } from '../../support/requests/consumer-requests.js'
+import { ApiKey } from '../../../src/protocol/api-keys.ts'
+import { IMMEDIATE_ASSIGNMENT, Member } from '../../support/requests/consumer-requests.ts'
 import {
   createTopic,
   prepareEveryGroup,
   prepareTransactions,
   UNKNOWN_ID,
   withTopicIds,
-} from '../../support/requests/fixtures.js'
-import { join, joinBody, syncBody } from '../../support/requests/group-requests.js'
-import type { Body, RequestOptions, Session } from '../../support/requests/session.js'
+} from '../../support/requests/fixtures.ts'
+import { join, joinBody, syncBody } from '../../support/requests/group-requests.ts'
+import type { Body, RequestOptions, Session } from '../../support/requests/session.ts'
 import {
   addBody,
   awaitCompleted,
@@ -19,9 +19,9 @@ import {
   produceBody,
   type Topic,
   transactionalBatch,
-} from '../../support/requests/transaction-requests.js'
-import { type Script, versionsOf } from '../support/script.js'
-import { createGroupTopic } from '../support/topic-order.js'
+} from '../../support/requests/transaction-requests.ts'
+import { type Script, versionsOf } from '../support/script.ts'
+import { createGroupTopic } from '../support/topic-order.ts'
 
 const OFFSETS = '__consumer_offsets'
 const STATE = '__transaction_state'

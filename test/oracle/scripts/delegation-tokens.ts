@@ -1,10 +1,10 @@
-import { systemRandom } from '../../../src/env/random.js'
-import { ApiKey } from '../../../src/protocol/api-keys.js'
-import { scramClient } from '../../../src/security/sasl/scram/client.js'
-import { UNKNOWN_ID } from '../../support/requests/fixtures.js'
-import { ADMIN, passwordOf, secured } from '../../support/requests/secured.js'
-import type { Body, Session } from '../../support/requests/session.js'
-import { type Script, versionsOf } from '../support/script.js'
+import { systemRandom } from '../../../src/env/random.ts'
+import { ApiKey } from '../../../src/protocol/api-keys.ts'
+import { scramClient } from '../../../src/security/sasl/scram/client.ts'
+import { UNKNOWN_ID } from '../../support/requests/fixtures.ts'
+import { ADMIN, passwordOf, secured } from '../../support/requests/secured.ts'
+import type { Body, Session } from '../../support/requests/session.ts'
+import { type Script, versionsOf } from '../support/script.ts'
 
 const USERS = [ADMIN, 'alice', 'bob', 'carol']
 const DAY_MS = 86_400_000

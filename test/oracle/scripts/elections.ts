@@ -1,7 +1,7 @@
-import { ApiKey } from '../../../src/protocol/api-keys.js'
-import { createTopic } from '../../support/requests/fixtures.js'
-import type { Body, Session } from '../../support/requests/session.js'
-import { type Script, topicName, versionsOf } from '../support/script.js'
+import { ApiKey } from '../../../src/protocol/api-keys.ts'
+import { createTopic } from '../../support/requests/fixtures.ts'
+import type { Body, Session } from '../../support/requests/session.ts'
+import { type Script, topicName, versionsOf } from '../support/script.ts'
 
 const PREFERRED = 0
 const UNCLEAN = 1

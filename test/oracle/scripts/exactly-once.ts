@@ -1,24 +1,24 @@
-import { actionAfter } from '../../../scripts/docs/protocol-pages/transaction-errors.js'
-import { ApiKey, type ApiName } from '../../../src/protocol/api-keys.js'
-import type { ErrorName } from '../../../src/protocol/errors.js'
-import { IMMEDIATE_ASSIGNMENT, Member } from '../../support/requests/consumer-requests.js'
+import { actionAfter } from '../../../scripts/docs/protocol-pages/transaction-errors.ts'
+import { ApiKey, type ApiName } from '../../../src/protocol/api-keys.ts'
+import type { ErrorName } from '../../../src/protocol/errors.ts'
+import { IMMEDIATE_ASSIGNMENT, Member } from '../../support/requests/consumer-requests.ts'
 import {
   batchOf,
   prepareEveryGroup,
   prepareTransactions,
   UNKNOWN_ID,
   WITHOUT_RETENTION,
-} from '../../support/requests/fixtures.js'
-import type { Body, Session } from '../../support/requests/session.js'
+} from '../../support/requests/fixtures.ts'
+import type { Body, Session } from '../../support/requests/session.ts'
 import {
   awaitCompleted,
   initBody,
   initProducer,
   transactionalBatch,
-} from '../../support/requests/transaction-requests.js'
-import type { Script } from '../support/script.js'
-import { createGroupTopic } from '../support/topic-order.js'
-import { INPUT, TransactionalClient } from '../support/transactional-client.js'
+} from '../../support/requests/transaction-requests.ts'
+import type { Script } from '../support/script.ts'
+import { createGroupTopic } from '../support/topic-order.ts'
+import { INPUT, TransactionalClient } from '../support/transactional-client.ts'
 
 const FEATURE = 'transaction.version'
 const SAFE_DOWNGRADE = 2

@@ -1,14 +1,14 @@
-import { ApiKey } from '../../../src/protocol/api-keys.js'
-import { type FetchPartition, fetchBody } from '../../support/requests/fetch-requests.js'
+import { ApiKey } from '../../../src/protocol/api-keys.ts'
+import { type FetchPartition, fetchBody } from '../../support/requests/fetch-requests.ts'
 import {
   batchOf,
   createTopic,
   NO_TOPIC_ID,
   produceTo,
   WITHOUT_RETENTION,
-} from '../../support/requests/fixtures.js'
-import type { Body, RequestOptions, Session } from '../../support/requests/session.js'
-import { type Script, topicName, versionsOf } from '../support/script.js'
+} from '../../support/requests/fixtures.ts'
+import type { Body, RequestOptions, Session } from '../../support/requests/session.ts'
+import { type Script, topicName, versionsOf } from '../support/script.ts'
 
 /** Fetch in every version: size limits, long polling and sessions. */
 export const fetch: Script = {

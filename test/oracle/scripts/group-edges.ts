@@ -1,19 +1,19 @@
-import { ApiKey } from '../../../src/protocol/api-keys.js'
+import { ApiKey } from '../../../src/protocol/api-keys.ts'
 import {
   IMMEDIATE_ASSIGNMENT,
   Member,
   subscription,
-} from '../../support/requests/consumer-requests.js'
+} from '../../support/requests/consumer-requests.ts'
 import {
   createTopic,
   prepareEveryGroup,
   prepareTransactions,
   UNKNOWN_ID,
-} from '../../support/requests/fixtures.js'
-import { joinBody } from '../../support/requests/group-requests.js'
-import type { Session } from '../../support/requests/session.js'
-import { initProducer } from '../../support/requests/transaction-requests.js'
-import type { Script } from '../support/script.js'
+} from '../../support/requests/fixtures.ts'
+import { joinBody } from '../../support/requests/group-requests.ts'
+import type { Session } from '../../support/requests/session.ts'
+import { initProducer } from '../../support/requests/transaction-requests.ts'
+import type { Script } from '../support/script.ts'
 
 const SUBSCRIBED = { subscribedTopicNames: ['a'] }
 

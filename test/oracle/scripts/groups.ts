@@ -1,5 +1,5 @@
-import { ApiKey } from '../../../src/protocol/api-keys.js'
-import { createTopic, prepareGroups, UNKNOWN_ID } from '../../support/requests/fixtures.js'
+import { ApiKey } from '../../../src/protocol/api-keys.ts'
+import { createTopic, prepareGroups, UNKNOWN_ID } from '../../support/requests/fixtures.ts'
 import {
   ASSIGNMENT,
   join,
@@ -7,9 +7,9 @@ import {
   OTHER_METADATA,
   PROTOCOL_METADATA,
   syncBody,
-} from '../../support/requests/group-requests.js'
-import type { Body, Session } from '../../support/requests/session.js'
-import { type Script, topicName, versionsOf } from '../support/script.js'
+} from '../../support/requests/group-requests.ts'
+import type { Body, Session } from '../../support/requests/session.ts'
+import { type Script, topicName, versionsOf } from '../support/script.ts'
 
 /** Classic groups: joining, syncing, heartbeats, leaving, static members, descriptions. */
 export const groups: Script = {

@@ -1,20 +1,20 @@
-import { ApiKey } from '../../../src/protocol/api-keys.js'
-import { CompressionType } from '../../../src/protocol/records/batch.js'
+import { ApiKey } from '../../../src/protocol/api-keys.ts'
+import { CompressionType } from '../../../src/protocol/records/batch.ts'
 import {
   describeConsumers,
   IMMEDIATE_ASSIGNMENT,
   LEAVE_STATIC,
   Member,
-} from '../../support/requests/consumer-requests.js'
+} from '../../support/requests/consumer-requests.ts'
 import {
   batchOf,
   createTopic,
   prepareEveryGroup,
   WITHOUT_RETENTION,
-} from '../../support/requests/fixtures.js'
-import type { Body, Session } from '../../support/requests/session.js'
-import type { Script } from '../support/script.js'
-import { createShareTopic, FEW_COORDINATORS, prepareShares } from '../support/share-requests.js'
+} from '../../support/requests/fixtures.ts'
+import type { Body, Session } from '../../support/requests/session.ts'
+import type { Script } from '../support/script.ts'
+import { createShareTopic, FEW_COORDINATORS, prepareShares } from '../support/share-requests.ts'
 
 const GROUP = 32
 const GROUP_CONFIGS = [

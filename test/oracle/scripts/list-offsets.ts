@@ -1,15 +1,15 @@
-import { ApiKey } from '../../../src/protocol/api-keys.js'
-import { CompressionType } from '../../../src/protocol/records/index.js'
-import { fetchBody } from '../../support/requests/fetch-requests.js'
+import { ApiKey } from '../../../src/protocol/api-keys.ts'
+import { CompressionType } from '../../../src/protocol/records/index.ts'
+import { fetchBody } from '../../support/requests/fetch-requests.ts'
 import {
   batchOf,
   createTopic,
   produceTo,
   RECORD_TIMESTAMP_MS,
   WITHOUT_RETENTION,
-} from '../../support/requests/fixtures.js'
-import type { Session } from '../../support/requests/session.js'
-import { type Script, topicName, versionsOf } from '../support/script.js'
+} from '../../support/requests/fixtures.ts'
+import type { Session } from '../../support/requests/session.ts'
+import { type Script, topicName, versionsOf } from '../support/script.ts'
 
 /** ListOffsets, OffsetForLeaderEpoch, DeleteRecords and DescribeLogDirs. */
 export const listOffsets: Script = {

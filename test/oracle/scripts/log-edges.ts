@@ -1,6 +1,6 @@
-import { ApiKey } from '../../../src/protocol/api-keys.js'
-import { attributes, batchSize } from '../../../src/protocol/records/batch.js'
-import { fetchBody } from '../../support/requests/fetch-requests.js'
+import { ApiKey } from '../../../src/protocol/api-keys.ts'
+import { attributes, batchSize } from '../../../src/protocol/records/batch.ts'
+import { fetchBody } from '../../support/requests/fetch-requests.ts'
 import {
   batchOf,
   createTopic,
@@ -8,16 +8,16 @@ import {
   prepareTransactions,
   produceTo,
   WITHOUT_RETENTION,
-} from '../../support/requests/fixtures.js'
-import type { Session } from '../../support/requests/session.js'
+} from '../../support/requests/fixtures.ts'
+import type { Session } from '../../support/requests/session.ts'
 import {
   addPartitions,
   endTransaction,
   initProducer,
   produceBody,
   transactionalBatch,
-} from '../../support/requests/transaction-requests.js'
-import type { Script } from '../support/script.js'
+} from '../../support/requests/transaction-requests.ts'
+import type { Script } from '../support/script.ts'
 
 const CREATE_TIME = { ...ONE_SEGMENT, 'message.timestamp.type': 'CreateTime' }
 

@@ -1,7 +1,7 @@
-import { ApiKey } from '../../../src/protocol/api-keys.js'
-import { createTopic, NO_TOPIC_ID } from '../../support/requests/fixtures.js'
-import type { Body, RequestOptions, Session } from '../../support/requests/session.js'
-import { type Script, topicName, versionsOf } from '../support/script.js'
+import { ApiKey } from '../../../src/protocol/api-keys.ts'
+import { createTopic, NO_TOPIC_ID } from '../../support/requests/fixtures.ts'
+import type { Body, RequestOptions, Session } from '../../support/requests/session.ts'
+import { type Script, topicName, versionsOf } from '../support/script.ts'
 
 /** Discovery requests: DescribeCluster, Metadata, DescribeTopicPartitions and FindCoordinator. */
 export const metadata: Script = {

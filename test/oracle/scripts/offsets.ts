@@ -1,12 +1,12 @@
-import { ApiKey } from '../../../src/protocol/api-keys.js'
+import { ApiKey } from '../../../src/protocol/api-keys.ts'
 import {
   createTopic,
   NO_TOPIC_ID,
   prepareGroups,
   UNKNOWN_ID,
-} from '../../support/requests/fixtures.js'
-import type { Session } from '../../support/requests/session.js'
-import { type Script, topicName, versionsOf } from '../support/script.js'
+} from '../../support/requests/fixtures.ts'
+import type { Session } from '../../support/requests/session.ts'
+import { type Script, topicName, versionsOf } from '../support/script.ts'
 
 /** Committed offsets: commit, fetch and delete, by simple consumers and by members. */
 export const offsets: Script = {

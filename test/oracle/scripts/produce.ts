@@ -1,14 +1,14 @@
-import { ApiKey } from '../../../src/protocol/api-keys.js'
-import { CompressionType, crc32c } from '../../../src/protocol/records/index.js'
+import { ApiKey } from '../../../src/protocol/api-keys.ts'
+import { CompressionType, crc32c } from '../../../src/protocol/records/index.ts'
 import {
   batchOf,
   createTopic,
   NO_TOPIC_ID,
   RECORD_TIMESTAMP_MS,
   WITHOUT_RETENTION,
-} from '../../support/requests/fixtures.js'
-import type { RequestOptions, Session } from '../../support/requests/session.js'
-import { type Script, topicName, versionsOf } from '../support/script.js'
+} from '../../support/requests/fixtures.ts'
+import type { RequestOptions, Session } from '../../support/requests/session.ts'
+import { type Script, topicName, versionsOf } from '../support/script.ts'
 
 /** Produce in every version: valid batches, and each reason for a rejection. */
 export const produce: Script = {
@@ -27,12 +27,17 @@ export const produce: Script = {
 }
 
 class Producer {
-  constructor(
-    private readonly t: Session,
-    private readonly version: number,
-    private readonly name: string,
-    private readonly topicId: string,
-  ) {}
+  private readonly t: Session
+  private readonly version: number
+  private readonly name: string
+  private readonly topicId: string
+
+  constructor(t: Session, version: number, name: string, topicId: string) {
+    this.t = t
+    this.version = version
+    this.name = name
+    this.topicId = topicId
+  }
 
   request(
     label: string,

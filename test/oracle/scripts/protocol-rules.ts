@@ -1,13 +1,13 @@
-import { ApiKey } from '../../../src/protocol/api-keys.js'
-import { encodeRequestFrame } from '../../../src/protocol/codec/headers.js'
+import { ApiKey } from '../../../src/protocol/api-keys.ts'
+import { encodeRequestFrame } from '../../../src/protocol/codec/headers.ts'
 import {
   CompressionType,
   setMaxTimestamp,
   TimestampType,
-} from '../../../src/protocol/records/batch.js'
-import { FetchRequest } from '../../../src/protocol/schema/fetch.js'
-import { MetadataRequest } from '../../../src/protocol/schema/metadata.js'
-import { fetchBody } from '../../support/requests/fetch-requests.js'
+} from '../../../src/protocol/records/batch.ts'
+import { FetchRequest } from '../../../src/protocol/schema/fetch.ts'
+import { MetadataRequest } from '../../../src/protocol/schema/metadata.ts'
+import { fetchBody } from '../../support/requests/fetch-requests.ts'
 import {
   batchOf,
   createTopic,
@@ -16,15 +16,15 @@ import {
   produceTo,
   RECORD_TIMESTAMP_MS,
   WITHOUT_RETENTION,
-} from '../../support/requests/fixtures.js'
-import { joinBody, PROTOCOL_METADATA, syncBody } from '../../support/requests/group-requests.js'
-import type { Body, Session } from '../../support/requests/session.js'
+} from '../../support/requests/fixtures.ts'
+import { joinBody, PROTOCOL_METADATA, syncBody } from '../../support/requests/group-requests.ts'
+import type { Body, Session } from '../../support/requests/session.ts'
 import {
   initProducer,
   produceBody,
   transactionalBatch,
-} from '../../support/requests/transaction-requests.js'
-import type { Script } from '../support/script.js'
+} from '../../support/requests/transaction-requests.ts'
+import type { Script } from '../support/script.ts'
 
 const MAX_SEQUENCE = 2 ** 31 - 1
 const NO_MEMBER = { memberId: '', generationId: -1 }

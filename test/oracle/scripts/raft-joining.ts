@@ -1,8 +1,8 @@
-import { ApiKey } from '../../../src/protocol/api-keys.js'
-import type { FetchResponse } from '../../../src/raft/core/messages.js'
-import { fetch } from '../../../src/raft/wire/apis.js'
-import type { Session } from '../../support/requests/session.js'
-import type { Script } from '../support/script.js'
+import { ApiKey } from '../../../src/protocol/api-keys.ts'
+import type { FetchResponse } from '../../../src/raft/core/messages.ts'
+import { fetch } from '../../../src/raft/wire/apis.ts'
+import type { Session } from '../../support/requests/session.ts'
+import type { Script } from '../support/script.ts'
 
 const FETCH_VERSION = 17
 const DIRECTORY = 'c2Ftc2EtZGlyZWN0b3J5MQ'
@@ -99,11 +99,13 @@ class Replica {
   #highWatermark = -1
   #isFollowing = false
   #following: Promise<void> = Promise.resolve()
+  private readonly t: Session
+  readonly epoch: number
 
-  constructor(
-    private readonly t: Session,
-    readonly epoch: number,
-  ) {}
+  constructor(t: Session, epoch: number) {
+    this.t = t
+    this.epoch = epoch
+  }
 
   follow(): void {
     this.#isFollowing = true

@@ -1,6 +1,6 @@
-import { ApiKey } from '../../../src/protocol/api-keys.js'
-import type { Session } from '../../support/requests/session.js'
-import type { Script } from '../support/script.js'
+import { ApiKey } from '../../../src/protocol/api-keys.ts'
+import type { Session } from '../../support/requests/session.ts'
+import type { Script } from '../support/script.ts'
 
 const ZERO_ID = 'AAAAAAAAAAAAAAAAAAAAAA'
 const DIRECTORY = 'c2Ftc2EtZGlyZWN0b3J5MQ'

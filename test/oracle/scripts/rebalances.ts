@@ -1,5 +1,5 @@
-import { ApiKey } from '../../../src/protocol/api-keys.js'
-import { createTopic, prepareGroups } from '../../support/requests/fixtures.js'
+import { ApiKey } from '../../../src/protocol/api-keys.ts'
+import { createTopic, prepareGroups } from '../../support/requests/fixtures.ts'
 import {
   ASSIGNMENT,
   join,
@@ -7,9 +7,9 @@ import {
   OTHER_METADATA,
   PROTOCOL_METADATA,
   syncBody,
-} from '../../support/requests/group-requests.js'
-import type { Body, Session } from '../../support/requests/session.js'
-import { type Script, topicName } from '../support/script.js'
+} from '../../support/requests/group-requests.ts'
+import type { Body, Session } from '../../support/requests/session.ts'
+import { type Script, topicName } from '../support/script.ts'
 
 /** Classic groups of two members: restarts, subscription changes, leaving and protocol selection. */
 export const rebalances: Script = {

@@ -1,17 +1,17 @@
-import { ApiKey } from '../../../src/protocol/api-keys.js'
+import { ApiKey } from '../../../src/protocol/api-keys.ts'
 import {
   heartbeatBody,
   IMMEDIATE_ASSIGNMENT,
   Member,
   subscription,
-} from '../../support/requests/consumer-requests.js'
+} from '../../support/requests/consumer-requests.ts'
 import {
   createTopic,
   prepareEveryGroup,
   prepareTransactions,
-} from '../../support/requests/fixtures.js'
-import { join, joinBody, syncBody } from '../../support/requests/group-requests.js'
-import type { Body, Session } from '../../support/requests/session.js'
+} from '../../support/requests/fixtures.ts'
+import { join, joinBody, syncBody } from '../../support/requests/group-requests.ts'
+import type { Body, Session } from '../../support/requests/session.ts'
 import {
   addBody,
   addPartitions,
@@ -20,8 +20,8 @@ import {
   initProducer,
   onceCompleted,
   type Producer,
-} from '../../support/requests/transaction-requests.js'
-import type { Script } from '../support/script.js'
+} from '../../support/requests/transaction-requests.ts'
+import type { Script } from '../support/script.ts'
 
 const TOPIC = 'steady'
 const MANY = 'many'
@@ -93,12 +93,17 @@ async function awaitLargeCommits(t: Session, outcome: 'rejected' | 'accepted'): 
 
 /** A classic group, a consumer group and a transaction, which other clients' failures must not affect. */
 class Bystanders {
-  private constructor(
-    private readonly t: Session,
-    private readonly classic: Body,
-    private readonly consumer: Member,
-    private readonly producer: Producer,
-  ) {}
+  private readonly t: Session
+  private readonly classic: Body
+  private readonly consumer: Member
+  private readonly producer: Producer
+
+  private constructor(t: Session, classic: Body, consumer: Member, producer: Producer) {
+    this.t = t
+    this.classic = classic
+    this.consumer = consumer
+    this.producer = producer
+  }
 
   static async begin(t: Session): Promise<Bystanders> {
     const classic = await join(t, 7, 'steady')

@@ -1,11 +1,11 @@
-import { ApiKey } from '../../../src/protocol/api-keys.js'
-import { clientProof, saltedPassword } from '../../../src/security/sasl/scram/formulas.js'
-import type { ScramMechanismName } from '../../../src/security/sasl/scram/mechanism.js'
-import { parseServerFirst } from '../../../src/security/sasl/scram/messages.js'
-import { parseLabel } from '../../support/requests/expected-errors.js'
-import type { Session } from '../../support/requests/session.js'
-import { frame, type RequestOutcome } from '../../support/wire-client.js'
-import type { Script } from '../support/script.js'
+import { ApiKey } from '../../../src/protocol/api-keys.ts'
+import { clientProof, saltedPassword } from '../../../src/security/sasl/scram/formulas.ts'
+import type { ScramMechanismName } from '../../../src/security/sasl/scram/mechanism.ts'
+import { parseServerFirst } from '../../../src/security/sasl/scram/messages.ts'
+import { parseLabel } from '../../support/requests/expected-errors.ts'
+import type { Session } from '../../support/requests/session.ts'
+import { frame, type RequestOutcome } from '../../support/wire-client.ts'
+import type { Script } from '../support/script.ts'
 
 const MODULES = 'org.apache.kafka.common.security'
 const JAAS = {
@@ -23,11 +23,13 @@ const LONG_MS = 600_000
 /** One client connection, which collects its responses. */
 class SaslConnection {
   readonly outcomes: RequestOutcome[] = []
+  private readonly t: Session
+  private readonly name: string
 
-  constructor(
-    private readonly t: Session,
-    private readonly name: string,
-  ) {}
+  constructor(t: Session, name: string) {
+    this.t = t
+    this.name = name
+  }
 
   async request(apiKey: number, version: number, body: object): Promise<Buffer> {
     return this.#record(await this.t.connection(this.name).send(apiKey, version, body))

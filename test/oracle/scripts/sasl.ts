@@ -1,5 +1,5 @@
-import { ApiKey } from '../../../src/protocol/api-keys.js'
-import { type Script, versionsOf } from '../support/script.js'
+import { ApiKey } from '../../../src/protocol/api-keys.ts'
+import { type Script, versionsOf } from '../support/script.ts'
 
 /** SASL requests on a listener without SASL. */
 export const sasl: Script = {

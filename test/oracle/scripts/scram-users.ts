@@ -1,6 +1,6 @@
-import { ApiKey } from '../../../src/protocol/api-keys.js'
-import type { Body, Session } from '../../support/requests/session.js'
-import { type Script, versionsOf } from '../support/script.js'
+import { ApiKey } from '../../../src/protocol/api-keys.ts'
+import type { Body, Session } from '../../support/requests/session.ts'
+import { type Script, versionsOf } from '../support/script.ts'
 
 const SHA_256 = 1
 const SHA_512 = 2

@@ -1,12 +1,12 @@
-import { ApiKey } from '../../../src/protocol/api-keys.js'
+import { ApiKey } from '../../../src/protocol/api-keys.ts'
 import {
   batchOf,
   NO_TOPIC_ID,
   produceTo,
   WITHOUT_RETENTION,
-} from '../../support/requests/fixtures.js'
-import type { Session } from '../../support/requests/session.js'
-import { type Script, topicName, versionsOf } from '../support/script.js'
+} from '../../support/requests/fixtures.ts'
+import type { Session } from '../../support/requests/session.ts'
+import { type Script, topicName, versionsOf } from '../support/script.ts'
 import {
   AckType,
   awaitShareLoaded,
@@ -20,7 +20,7 @@ import {
   RENEWAL,
   SHORT_WAIT,
   ShareSessionMember,
-} from '../support/share-requests.js'
+} from '../support/share-requests.ts'
 
 const { GAP, ACCEPT, RELEASE, REJECT, RENEW } = AckType
 const UNORDERED = { unordered: true }

@@ -1,15 +1,15 @@
-import { ApiKey } from '../../../src/protocol/api-keys.js'
-import { batchSize, CompressionType } from '../../../src/protocol/records/batch.js'
-import { recordsOf } from '../../../src/protocol/records/record.js'
+import { ApiKey } from '../../../src/protocol/api-keys.ts'
+import { batchSize, CompressionType } from '../../../src/protocol/records/batch.ts'
+import { recordsOf } from '../../../src/protocol/records/record.ts'
 import {
   awaitTopic,
   batchOf,
   createTopic,
   produceTo,
   WITHOUT_RETENTION,
-} from '../../support/requests/fixtures.js'
-import type { Body, Session } from '../../support/requests/session.js'
-import type { Script } from '../support/script.js'
+} from '../../support/requests/fixtures.ts'
+import type { Body, Session } from '../../support/requests/session.ts'
+import type { Script } from '../support/script.ts'
 import {
   AckType,
   configureGroup,
@@ -19,7 +19,7 @@ import {
   prepareShares,
   REDELIVERY_WAIT,
   ShareSessionMember,
-} from '../support/share-requests.js'
+} from '../support/share-requests.ts'
 
 const { ACCEPT, RELEASE, REJECT } = AckType
 const TOPIC = 'errors.deadletterqueue.topic.name'

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises'
-import { ApiKey } from '../../../src/protocol/api-keys.js'
+import { ApiKey } from '../../../src/protocol/api-keys.ts'
 import {
   batchOf,
   ONE_SEGMENT,
@@ -7,15 +7,15 @@ import {
   prepareTransactions,
   produceTo,
   WITHOUT_RETENTION,
-} from '../../support/requests/fixtures.js'
-import type { Session } from '../../support/requests/session.js'
+} from '../../support/requests/fixtures.ts'
+import type { Session } from '../../support/requests/session.ts'
 import {
   addPartitions,
   endTransaction,
   initProducer,
   transactionalBatch,
-} from '../../support/requests/transaction-requests.js'
-import type { Script } from '../support/script.js'
+} from '../../support/requests/transaction-requests.ts'
+import type { Script } from '../support/script.ts'
 import {
   AckType,
   awaitShareLoaded,
@@ -26,7 +26,7 @@ import {
   prepareShares,
   SHORT_WAIT,
   ShareSessionMember,
-} from '../support/share-requests.js'
+} from '../support/share-requests.ts'
 
 const { ACCEPT, GAP } = AckType
 const SKIPPED = { deviation: 'skipped-share-records' }

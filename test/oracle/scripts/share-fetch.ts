@@ -1,14 +1,14 @@
-import { ApiKey } from '../../../src/protocol/api-keys.js'
-import { JOIN } from '../../support/requests/consumer-requests.js'
+import { ApiKey } from '../../../src/protocol/api-keys.ts'
+import { JOIN } from '../../support/requests/consumer-requests.ts'
 import {
   batchOf,
   NO_TOPIC_ID,
   prepareGroups,
   produceTo,
   WITHOUT_RETENTION,
-} from '../../support/requests/fixtures.js'
-import type { Session } from '../../support/requests/session.js'
-import { type Script, topicName, versionsOf } from '../support/script.js'
+} from '../../support/requests/fixtures.ts'
+import type { Session } from '../../support/requests/session.ts'
+import { type Script, topicName, versionsOf } from '../support/script.ts'
 import {
   AckType,
   awaitShareLoaded,
@@ -21,7 +21,7 @@ import {
   REDELIVERY_WAIT,
   SHORT_WAIT,
   ShareSessionMember,
-} from '../support/share-requests.js'
+} from '../support/share-requests.ts'
 
 const UNORDERED = { unordered: true }
 /** Marks requests for which Apache Kafka returns a less specific error. */

@@ -1,8 +1,8 @@
-import { ApiKey } from '../../../src/protocol/api-keys.js'
-import { JOIN, LEAVE } from '../../support/requests/consumer-requests.js'
-import { createTopic, prepareEveryGroup, UNKNOWN_ID } from '../../support/requests/fixtures.js'
-import type { Body, RequestOptions, Session } from '../../support/requests/session.js'
-import type { Script } from '../support/script.js'
+import { ApiKey } from '../../../src/protocol/api-keys.ts'
+import { JOIN, LEAVE } from '../../support/requests/consumer-requests.ts'
+import { createTopic, prepareEveryGroup, UNKNOWN_ID } from '../../support/requests/fixtures.ts'
+import type { Body, RequestOptions, Session } from '../../support/requests/session.ts'
+import type { Script } from '../support/script.ts'
 
 const UNORDERED: RequestOptions = { unordered: true }
 const GROUP = 'shared'

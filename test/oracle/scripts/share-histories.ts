@@ -1,8 +1,8 @@
-import { seededRandom } from '../../../src/env/random.js'
-import { WITHOUT_RETENTION } from '../../support/requests/fixtures.js'
-import type { Script } from '../support/script.js'
-import { ShareHistory } from '../support/share-history.js'
-import { FEW_COORDINATORS, prepareShares } from '../support/share-requests.js'
+import { seededRandom } from '../../../src/env/random.ts'
+import { WITHOUT_RETENTION } from '../../support/requests/fixtures.ts'
+import type { Script } from '../support/script.ts'
+import { ShareHistory } from '../support/share-history.ts'
+import { FEW_COORDINATORS, prepareShares } from '../support/share-requests.ts'
 
 const HISTORIES = 6
 const STEPS = 50

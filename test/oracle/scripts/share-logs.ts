@@ -1,6 +1,6 @@
-import { ApiKey } from '../../../src/protocol/api-keys.js'
-import { CompressionType } from '../../../src/protocol/records/index.js'
-import { fetchBody } from '../../support/requests/fetch-requests.js'
+import { ApiKey } from '../../../src/protocol/api-keys.ts'
+import { CompressionType } from '../../../src/protocol/records/index.ts'
+import { fetchBody } from '../../support/requests/fetch-requests.ts'
 import {
   batchOf,
   ONE_SEGMENT,
@@ -8,15 +8,15 @@ import {
   produceTo,
   RECORD_TIMESTAMP_MS,
   WITHOUT_RETENTION,
-} from '../../support/requests/fixtures.js'
-import type { Session } from '../../support/requests/session.js'
+} from '../../support/requests/fixtures.ts'
+import type { Session } from '../../support/requests/session.ts'
 import {
   addPartitions,
   endTransaction,
   initProducer,
   transactionalBatch,
-} from '../../support/requests/transaction-requests.js'
-import type { Script } from '../support/script.js'
+} from '../../support/requests/transaction-requests.ts'
+import type { Script } from '../support/script.ts'
 import {
   AckType,
   awaitShareLoaded,
@@ -30,7 +30,7 @@ import {
   SHORT_WAIT,
   type SharePartition,
   ShareSessionMember,
-} from '../support/share-requests.js'
+} from '../support/share-requests.ts'
 
 const { ACCEPT, RELEASE } = AckType
 const DAY_MS = 86_400_000

@@ -1,15 +1,15 @@
-import { ApiKey } from '../../../src/protocol/api-keys.js'
-import { heartbeatBody, JOIN, LEAVE } from '../../support/requests/consumer-requests.js'
-import { createTopic, prepareEveryGroup } from '../../support/requests/fixtures.js'
-import { joinBody } from '../../support/requests/group-requests.js'
-import type { Body, RequestOptions, Session } from '../../support/requests/session.js'
+import { ApiKey } from '../../../src/protocol/api-keys.ts'
+import { heartbeatBody, JOIN, LEAVE } from '../../support/requests/consumer-requests.ts'
+import { createTopic, prepareEveryGroup } from '../../support/requests/fixtures.ts'
+import { joinBody } from '../../support/requests/group-requests.ts'
+import type { Body, RequestOptions, Session } from '../../support/requests/session.ts'
 import {
   STREAMS_IMMEDIATE_ASSIGNMENT,
   statelessTopology,
   streamsBody,
-} from '../../support/requests/streams-requests.js'
-import type { Script } from '../support/script.js'
-import { createShareTopic, FEW_COORDINATORS, prepareShares } from '../support/share-requests.js'
+} from '../../support/requests/streams-requests.ts'
+import type { Script } from '../support/script.ts'
+import { createShareTopic, FEW_COORDINATORS, prepareShares } from '../support/share-requests.ts'
 
 const MAX_INT = 2 ** 31 - 1
 const UNORDERED: RequestOptions = { unordered: true }
@@ -41,12 +41,15 @@ export const shareMembers: Script = {
 /** A share group member that tracks the epoch of its last successful heartbeat. */
 class Member {
   epoch = JOIN
+  private readonly t: Session
+  readonly groupId: string
+  readonly memberId
 
-  constructor(
-    private readonly t: Session,
-    readonly groupId: string,
-    readonly memberId = 'a',
-  ) {}
+  constructor(t: Session, groupId: string, memberId = 'a') {
+    this.t = t
+    this.groupId = groupId
+    this.memberId = memberId
+  }
 
   async heartbeat(label: string, more: object = {}, options: RequestOptions = {}): Promise<Body> {
     const { groupId, memberId, epoch: memberEpoch } = this

@@ -1,15 +1,15 @@
-import { ApiKey } from '../../../src/protocol/api-keys.js'
-import { JOIN, LEAVE } from '../../support/requests/consumer-requests.js'
+import { ApiKey } from '../../../src/protocol/api-keys.ts'
+import { JOIN, LEAVE } from '../../support/requests/consumer-requests.ts'
 import {
   batchOf,
   prepareEveryGroup,
   produceTo,
   UNKNOWN_ID,
   WITHOUT_RETENTION,
-} from '../../support/requests/fixtures.js'
-import type { Body, RequestOptions, Session } from '../../support/requests/session.js'
-import { type Script, versionsOf } from '../support/script.js'
-import { createShareTopic, FEW_COORDINATORS, prepareShares } from '../support/share-requests.js'
+} from '../../support/requests/fixtures.ts'
+import type { Body, RequestOptions, Session } from '../../support/requests/session.ts'
+import { type Script, versionsOf } from '../support/script.ts'
+import { createShareTopic, FEW_COORDINATORS, prepareShares } from '../support/share-requests.ts'
 
 const UNORDERED: RequestOptions = { unordered: true }
 /** A topic with two partitions, the first of which has three records. */

@@ -1,14 +1,14 @@
-import { ApiKey, type ApiName } from '../../../src/protocol/api-keys.js'
-import { heartbeatBody, JOIN, LEAVE } from '../../support/requests/consumer-requests.js'
+import { ApiKey, type ApiName } from '../../../src/protocol/api-keys.ts'
+import { heartbeatBody, JOIN, LEAVE } from '../../support/requests/consumer-requests.ts'
 import {
   createTopic,
   prepareEveryGroup,
   prepareTransactions,
-} from '../../support/requests/fixtures.js'
-import { joinBody } from '../../support/requests/group-requests.js'
-import type { Body, Session } from '../../support/requests/session.js'
-import { initProducer } from '../../support/requests/transaction-requests.js'
-import type { Script } from '../support/script.js'
+} from '../../support/requests/fixtures.ts'
+import { joinBody } from '../../support/requests/group-requests.ts'
+import type { Body, Session } from '../../support/requests/session.ts'
+import { initProducer } from '../../support/requests/transaction-requests.ts'
+import type { Script } from '../support/script.ts'
 
 const TOPIC = 'read'
 const memberId = 'm'

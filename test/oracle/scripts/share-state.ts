@@ -1,7 +1,7 @@
-import { ApiKey } from '../../../src/protocol/api-keys.js'
-import { createTopic } from '../../support/requests/fixtures.js'
-import type { Body, Session } from '../../support/requests/session.js'
-import { type Script, topicName, versionsOf } from '../support/script.js'
+import { ApiKey } from '../../../src/protocol/api-keys.ts'
+import { createTopic } from '../../support/requests/fixtures.ts'
+import type { Body, Session } from '../../support/requests/session.ts'
+import { type Script, topicName, versionsOf } from '../support/script.ts'
 
 const SHARE = 2
 const ZERO_ID = 'AAAAAAAAAAAAAAAAAAAAAA'
@@ -50,13 +50,19 @@ function batch(
 
 /** Sends and records the state requests for one partition of a group. */
 class ShareStateClient {
-  constructor(
-    readonly t: Session,
-    readonly groupId: string,
-    readonly topicId: string,
-    readonly version = 1,
-    readonly partition = 0,
-  ) {}
+  readonly t: Session
+  readonly groupId: string
+  readonly topicId: string
+  readonly version
+  readonly partition
+
+  constructor(t: Session, groupId: string, topicId: string, version = 1, partition = 0) {
+    this.t = t
+    this.groupId = groupId
+    this.topicId = topicId
+    this.version = version
+    this.partition = partition
+  }
 
   at(partition: number): ShareStateClient {
     return new ShareStateClient(this.t, this.groupId, this.topicId, this.version, partition)

@@ -1,7 +1,7 @@
-import { ApiKey, type ApiName } from '../../../src/protocol/api-keys.js'
-import { createTopic, prepareGroups } from '../../support/requests/fixtures.js'
-import type { Session } from '../../support/requests/session.js'
-import { type Script, versionsOf } from '../support/script.js'
+import { ApiKey, type ApiName } from '../../../src/protocol/api-keys.ts'
+import { createTopic, prepareGroups } from '../../support/requests/fixtures.ts'
+import type { Session } from '../../support/requests/session.ts'
+import { type Script, versionsOf } from '../support/script.ts'
 
 const SAFE_DOWNGRADE = 2
 const UNSUPPORTED_VERSION = 35

@@ -1,7 +1,7 @@
-import { ApiKey } from '../../../src/protocol/api-keys.js'
-import { createTopic, prepareEveryGroup, UNKNOWN_ID } from '../../support/requests/fixtures.js'
-import { joinBody } from '../../support/requests/group-requests.js'
-import type { Session } from '../../support/requests/session.js'
+import { ApiKey } from '../../../src/protocol/api-keys.ts'
+import { createTopic, prepareEveryGroup, UNKNOWN_ID } from '../../support/requests/fixtures.ts'
+import { joinBody } from '../../support/requests/group-requests.ts'
+import type { Session } from '../../support/requests/session.ts'
 import {
   describeStreams,
   STREAMS_IMMEDIATE_ASSIGNMENT,
@@ -12,8 +12,8 @@ import {
   streamsBody,
   subtopology,
   withoutStatus,
-} from '../../support/requests/streams-requests.js'
-import type { Script } from '../support/script.js'
+} from '../../support/requests/streams-requests.ts'
+import type { Script } from '../support/script.ts'
 
 const GROUP = 32
 

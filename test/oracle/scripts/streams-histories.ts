@@ -1,15 +1,15 @@
-import { seededRandom } from '../../../src/env/random.js'
-import { ApiKey } from '../../../src/protocol/api-keys.js'
-import { createTopic, prepareEveryGroup } from '../../support/requests/fixtures.js'
-import type { Session } from '../../support/requests/session.js'
+import { seededRandom } from '../../../src/env/random.ts'
+import { ApiKey } from '../../../src/protocol/api-keys.ts'
+import { createTopic, prepareEveryGroup } from '../../support/requests/fixtures.ts'
+import type { Session } from '../../support/requests/session.ts'
 import {
   describeStreams,
   STREAMS_IMMEDIATE_ASSIGNMENT,
   StreamsMember,
   statefulTopology,
   withoutStatus,
-} from '../../support/requests/streams-requests.js'
-import type { Script } from '../support/script.js'
+} from '../../support/requests/streams-requests.ts'
+import type { Script } from '../support/script.ts'
 
 const GROUP_RESOURCE = 32
 const HISTORIES = 6

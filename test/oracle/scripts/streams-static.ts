@@ -1,8 +1,8 @@
-import { seededRandom } from '../../../src/env/random.js'
-import { ApiKey } from '../../../src/protocol/api-keys.js'
-import { LEAVE, LEAVE_STATIC } from '../../support/requests/consumer-requests.js'
-import { createTopic, prepareEveryGroup, UNKNOWN_ID } from '../../support/requests/fixtures.js'
-import type { Session } from '../../support/requests/session.js'
+import { seededRandom } from '../../../src/env/random.ts'
+import { ApiKey } from '../../../src/protocol/api-keys.ts'
+import { LEAVE, LEAVE_STATIC } from '../../support/requests/consumer-requests.ts'
+import { createTopic, prepareEveryGroup, UNKNOWN_ID } from '../../support/requests/fixtures.ts'
+import type { Session } from '../../support/requests/session.ts'
 import {
   describeStreams,
   STREAMS_IMMEDIATE_ASSIGNMENT,
@@ -11,9 +11,9 @@ import {
   statefulTopology,
   statelessTopology,
   withoutStatus,
-} from '../../support/requests/streams-requests.js'
-import type { Script } from '../support/script.js'
-import { configureGroup } from '../support/share-requests.js'
+} from '../../support/requests/streams-requests.ts'
+import type { Script } from '../support/script.ts'
+import { configureGroup } from '../support/share-requests.ts'
 
 const HISTORIES = 4
 const EVENTS = 40

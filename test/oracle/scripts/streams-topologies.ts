@@ -1,6 +1,6 @@
-import { ApiKey } from '../../../src/protocol/api-keys.js'
-import { createTopic, prepareEveryGroup } from '../../support/requests/fixtures.js'
-import type { Body, Session } from '../../support/requests/session.js'
+import { ApiKey } from '../../../src/protocol/api-keys.ts'
+import { createTopic, prepareEveryGroup } from '../../support/requests/fixtures.ts'
+import type { Body, Session } from '../../support/requests/session.ts'
 import {
   copartitioned,
   describeStreams,
@@ -11,8 +11,8 @@ import {
   statelessTopology,
   subtopology,
   withoutStatus,
-} from '../../support/requests/streams-requests.js'
-import type { Script } from '../support/script.js'
+} from '../../support/requests/streams-requests.ts'
+import type { Script } from '../support/script.ts'
 
 /** How the broker derives internal topics and tasks from a topology. */
 export const streamsTopologies: Script = {

@@ -1,18 +1,18 @@
-import { ApiKey } from '../../../src/protocol/api-keys.js'
+import { ApiKey } from '../../../src/protocol/api-keys.ts'
 import {
   createTopic,
   prepareEveryGroup,
   prepareTransactions,
   UNKNOWN_ID,
-} from '../../support/requests/fixtures.js'
-import type { Body, RequestOptions, Session } from '../../support/requests/session.js'
+} from '../../support/requests/fixtures.ts'
+import type { Body, RequestOptions, Session } from '../../support/requests/session.ts'
 import {
   addPartitions,
   awaitCompleted,
   endTransaction,
   initProducer,
-} from '../../support/requests/transaction-requests.js'
-import { type Script, versionsOf } from '../support/script.js'
+} from '../../support/requests/transaction-requests.ts'
+import { type Script, versionsOf } from '../support/script.ts'
 
 /** DescribeTransactions and ListTransactions. */
 export const transactionAdmin: Script = {

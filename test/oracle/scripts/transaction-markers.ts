@@ -1,5 +1,5 @@
-import { ApiKey } from '../../../src/protocol/api-keys.js'
-import { fetchBody } from '../../support/requests/fetch-requests.js'
+import { ApiKey } from '../../../src/protocol/api-keys.ts'
+import { fetchBody } from '../../support/requests/fetch-requests.ts'
 import {
   batchOf,
   createTopic,
@@ -8,8 +8,8 @@ import {
   prepareTransactions,
   produceTo,
   WITHOUT_RETENTION,
-} from '../../support/requests/fixtures.js'
-import type { Session } from '../../support/requests/session.js'
+} from '../../support/requests/fixtures.ts'
+import type { Session } from '../../support/requests/session.ts'
 import {
   addPartitions,
   atEpoch,
@@ -19,8 +19,8 @@ import {
   produceBody,
   type Topic,
   transactionalBatch,
-} from '../../support/requests/transaction-requests.js'
-import { type Script, topicName, versionsOf } from '../support/script.js'
+} from '../../support/requests/transaction-requests.ts'
+import { type Script, topicName, versionsOf } from '../support/script.ts'
 
 /** WriteTxnMarkers sent directly by a client, and DescribeProducers. */
 export const transactionMarkers: Script = {

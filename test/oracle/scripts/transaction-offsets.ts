@@ -1,13 +1,13 @@
-import { ApiKey } from '../../../src/protocol/api-keys.js'
+import { ApiKey } from '../../../src/protocol/api-keys.ts'
 import {
   createTopic,
   prepareEveryGroup,
   prepareTransactions,
   UNKNOWN_ID,
   withTopicIds,
-} from '../../support/requests/fixtures.js'
-import { join, joinBody, syncBody } from '../../support/requests/group-requests.js'
-import type { Session } from '../../support/requests/session.js'
+} from '../../support/requests/fixtures.ts'
+import { join, joinBody, syncBody } from '../../support/requests/group-requests.ts'
+import type { Session } from '../../support/requests/session.ts'
 import {
   atEpoch,
   awaitCompleted,
@@ -15,8 +15,8 @@ import {
   initProducer,
   type Producer,
   producerOf,
-} from '../../support/requests/transaction-requests.js'
-import { type Script, topicName, versionsOf } from '../support/script.js'
+} from '../../support/requests/transaction-requests.ts'
+import { type Script, topicName, versionsOf } from '../support/script.ts'
 
 /** Transactional offset commits, and offset fetches while they are pending. */
 export const transactionOffsets: Script = {

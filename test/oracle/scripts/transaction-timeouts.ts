@@ -1,13 +1,13 @@
-import { ApiKey } from '../../../src/protocol/api-keys.js'
-import { fetchBody } from '../../support/requests/fetch-requests.js'
+import { ApiKey } from '../../../src/protocol/api-keys.ts'
+import { fetchBody } from '../../support/requests/fetch-requests.ts'
 import {
   createTopic,
   ONE_SEGMENT,
   prepareEveryGroup,
   prepareTransactions,
   WITHOUT_RETENTION,
-} from '../../support/requests/fixtures.js'
-import type { RequestOptions, Session } from '../../support/requests/session.js'
+} from '../../support/requests/fixtures.ts'
+import type { RequestOptions, Session } from '../../support/requests/session.ts'
 import {
   addBody,
   addPartitions,
@@ -21,8 +21,8 @@ import {
   producerOf,
   type Topic,
   transactionalBatch,
-} from '../../support/requests/transaction-requests.js'
-import type { Script } from '../support/script.js'
+} from '../../support/requests/transaction-requests.ts'
+import type { Script } from '../support/script.ts'
 
 /** Transactions that time out, and transactions that are stuck in a prepare state. */
 export const transactionTimeouts: Script = {

@@ -1,5 +1,5 @@
-import { ApiKey } from '../../../src/protocol/api-keys.js'
-import { type FetchPartition, fetchBody } from '../../support/requests/fetch-requests.js'
+import { ApiKey } from '../../../src/protocol/api-keys.ts'
+import { type FetchPartition, fetchBody } from '../../support/requests/fetch-requests.ts'
 import {
   batchOf,
   createTopic,
@@ -10,8 +10,8 @@ import {
   RECORD_TIMESTAMP_MS,
   UNKNOWN_ID,
   WITHOUT_RETENTION,
-} from '../../support/requests/fixtures.js'
-import type { Body, RequestOptions, Session } from '../../support/requests/session.js'
+} from '../../support/requests/fixtures.ts'
+import type { Body, RequestOptions, Session } from '../../support/requests/session.ts'
 import {
   addPartitions,
   atEpoch,
@@ -24,9 +24,9 @@ import {
   producerOf,
   type Topic,
   transactionalBatch,
-} from '../../support/requests/transaction-requests.js'
-import { until } from '../../support/until.js'
-import { type Script, topicName, versionsOf } from '../support/script.js'
+} from '../../support/requests/transaction-requests.ts'
+import { until } from '../../support/until.ts'
+import { type Script, topicName, versionsOf } from '../support/script.ts'
 
 /** Validation of transactional batches, and their visibility to `read_committed` consumers. */
 export const transactionalProduce: Script = {
@@ -46,11 +46,15 @@ export const transactionalProduce: Script = {
 }
 
 class Writer {
-  constructor(
-    private readonly t: Session,
-    private readonly version: number,
-    private readonly topic: Topic,
-  ) {}
+  private readonly t: Session
+  private readonly version: number
+  private readonly topic: Topic
+
+  constructor(t: Session, version: number, topic: Topic) {
+    this.t = t
+    this.version = version
+    this.topic = topic
+  }
 
   request(
     label: string,

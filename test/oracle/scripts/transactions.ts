@@ -1,11 +1,11 @@
-import { ApiKey } from '../../../src/protocol/api-keys.js'
+import { ApiKey } from '../../../src/protocol/api-keys.ts'
 import {
   createTopic,
   prepareEveryGroup,
   prepareTransactions,
   UNKNOWN_ID,
-} from '../../support/requests/fixtures.js'
-import type { RequestOptions, Session } from '../../support/requests/session.js'
+} from '../../support/requests/fixtures.ts'
+import type { RequestOptions, Session } from '../../support/requests/session.ts'
 import {
   type AddedPartitions,
   addBody,
@@ -18,8 +18,8 @@ import {
   onceCompleted,
   type Producer,
   producerOf,
-} from '../../support/requests/transaction-requests.js'
-import { type Script, topicName, versionsOf } from '../support/script.js'
+} from '../../support/requests/transaction-requests.ts'
+import { type Script, topicName, versionsOf } from '../support/script.ts'
 
 /** The transaction coordinator's APIs in every version: state transitions and errors. */
 export const transactions: Script = {

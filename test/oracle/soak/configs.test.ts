@@ -1,20 +1,20 @@
 import t, { type Test } from 'tap'
-import { silentLogger } from '../../../src/env/logger.js'
-import { missingForApacheKafka } from '../../support/apache-kafka/apache-kafka.js'
-import { startWithKafkaDefaults } from '../../support/kafka-defaults.js'
-import { createTopic } from '../../support/requests/fixtures.js'
-import { Session } from '../../support/requests/session.js'
-import { splitAddress } from '../../support/wire-client.js'
+import { silentLogger } from '../../../src/env/logger.ts'
+import { missingForApacheKafka } from '../../support/apache-kafka/apache-kafka.ts'
+import { startWithKafkaDefaults } from '../../support/kafka-defaults.ts'
+import { createTopic } from '../../support/requests/fixtures.ts'
+import { Session } from '../../support/requests/session.ts'
+import { splitAddress } from '../../support/wire-client.ts'
 import {
   type Alteration,
   ConfigClient,
   type Outcome,
   type Resource,
-} from '../configs/alteration.js'
-import { DEVIATIONS, deviationOf, isSame } from '../configs/differences.js'
-import { alterEveryConfig, RESOURCES, TOPIC_NAME } from '../configs/generator.js'
-import { withApacheKafka } from '../support/brokers.js'
-import { documentedIds } from '../support/deviations.js'
+} from '../configs/alteration.ts'
+import { DEVIATIONS, deviationOf, isSame } from '../configs/differences.ts'
+import { alterEveryConfig, RESOURCES, TOPIC_NAME } from '../configs/generator.ts'
+import { withApacheKafka } from '../support/brokers.ts'
+import { documentedIds } from '../support/deviations.ts'
 
 const missing = missingForApacheKafka()
 const skip = missing && `needs ${missing}`

@@ -1,6 +1,6 @@
 import type t from 'tap'
-import type { Exchange } from '../../support/requests/session.js'
-import { unexpectedDifferences } from './deviations.js'
+import type { Exchange } from '../../support/requests/session.ts'
+import { unexpectedDifferences } from './deviations.ts'
 
 /** Reports a failure for each of the {@link unexpectedDifferences}. */
 export function assertSameResponses(

@@ -5,18 +5,18 @@ import {
   bootstrapLevels,
   defaultVersion,
   versionOfText,
-} from '../../../src/metadata/metadata-versions.js'
-import { installApacheKafka, startApacheKafka } from '../../support/apache-kafka/apache-kafka.js'
+} from '../../../src/metadata/metadata-versions.ts'
+import { installApacheKafka, startApacheKafka } from '../../support/apache-kafka/apache-kafka.ts'
 import {
   javaAgent,
   TELEMETRY_RECEIVER,
   telemetryReceiver,
-} from '../../support/apache-kafka/telemetry-receiver.js'
-import { freePorts } from '../../support/ports.js'
-import type { Exchange } from '../../support/requests/session.js'
-import { readRecording } from './recordings.js'
-import { runScript } from './run-script.js'
-import type { Script } from './script.js'
+} from '../../support/apache-kafka/telemetry-receiver.ts'
+import { freePorts } from '../../support/ports.ts'
+import type { Exchange } from '../../support/requests/session.ts'
+import { readRecording } from './recordings.ts'
+import { runScript } from './run-script.ts'
+import type { Script } from './script.ts'
 
 /** Runs a script against a fresh broker and returns the exchanges. */
 export type ScriptRunner = (script: Script) => Promise<Exchange[]>
@@ -27,7 +27,7 @@ const CONFIG = { 'group.initial.rebalance.delay.ms': '0' }
 /** Runs a script against an in-process, in-memory samsa. */
 export const samsa: ScriptRunner = async (script) => {
   // Import lazily, so that the other brokers can be used while samsa is broken.
-  const { startWithKafkaDefaults } = await import('../../support/kafka-defaults.js')
+  const { startWithKafkaDefaults } = await import('../../support/kafka-defaults.ts')
   const controller = script.isForController ? await withController() : undefined
   const config = { ...CONFIG, ...script.config, ...controller?.config }
   const directory = script.formattedFor && (await mkdtemp(join(tmpdir(), 'oracle-')))
@@ -43,10 +43,10 @@ export const samsa: ScriptRunner = async (script) => {
 
 /** Formats a directory in this process, which saves starting a JVM for Kafka's storage tool. */
 async function format(logDirectory: string, version = defaultVersion.name): Promise<void> {
-  const { NodeDisk } = await import('../../../src/env/disk/node-disk.js')
-  const { bootstrapRecords } = await import('../../../src/metadata/bootstrap.js')
-  const { encodeRecord } = await import('../../../src/metadata/record.js')
-  const { formatMetadataDirectory } = await import('../../../src/raft/format.js')
+  const { NodeDisk } = await import('../../../src/env/disk/node-disk.ts')
+  const { bootstrapRecords } = await import('../../../src/metadata/bootstrap.ts')
+  const { encodeRecord } = await import('../../../src/metadata/record.ts')
+  const { formatMetadataDirectory } = await import('../../../src/raft/format.ts')
   await mkdir(logDirectory, { recursive: true })
   const levels = bootstrapLevels(versionOfText(version))
   const bootstrap = bootstrapRecords(levels).map(encodeRecord)

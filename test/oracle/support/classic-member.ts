@@ -1,7 +1,7 @@
-import { ApiKey } from '../../../src/protocol/api-keys.js'
-import { type OwnedPartitions, subscription } from '../../support/requests/consumer-requests.js'
-import { joinBody } from '../../support/requests/group-requests.js'
-import type { Body, RequestOptions, Session } from '../../support/requests/session.js'
+import { ApiKey } from '../../../src/protocol/api-keys.ts'
+import { type OwnedPartitions, subscription } from '../../support/requests/consumer-requests.ts'
+import { joinBody } from '../../support/requests/group-requests.ts'
+import type { Body, RequestOptions, Session } from '../../support/requests/session.ts'
 
 /** A member of a classic group, which encodes its subscription as a real consumer does. */
 export class ClassicMember {
@@ -9,15 +9,28 @@ export class ClassicMember {
   generationId = -1
   protocolName = 'range'
   owned: readonly OwnedPartitions[] = []
+  private readonly t: Session
+  readonly groupId: string
+  private readonly name: string
+  private readonly version: number
+  private readonly more: object
+  private readonly topics: readonly string[]
 
   constructor(
-    private readonly t: Session,
-    readonly groupId: string,
-    private readonly name: string,
-    private readonly version: number,
-    private readonly more: object = {},
-    private readonly topics: readonly string[] = ['a'],
-  ) {}
+    t: Session,
+    groupId: string,
+    name: string,
+    version: number,
+    more: object = {},
+    topics: readonly string[] = ['a'],
+  ) {
+    this.t = t
+    this.groupId = groupId
+    this.name = name
+    this.version = version
+    this.more = more
+    this.topics = topics
+  }
 
   body(more: object = {}): object {
     const metadata = subscription(this.topics, { ownedPartitions: this.owned })

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
-import type { Exchange } from '../../support/requests/session.js'
-import { type Difference, differencesOf } from './difference.js'
-import { unmetExpectations } from './expectations.js'
+import type { Exchange } from '../../support/requests/session.ts'
+import { type Difference, differencesOf } from './difference.ts'
+import { unmetExpectations } from './expectations.ts'
 
 /** The anchors of the entries in docs/deviations.md. Tests run in the project root. */
 export const documentedIds = new Set(

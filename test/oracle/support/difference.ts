@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util'
-import type { Exchange } from '../../support/requests/session.js'
+import type { Exchange } from '../../support/requests/session.ts'
 
 /** The difference between two brokers' responses to one request. */
 export interface Difference {

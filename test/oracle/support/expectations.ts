@@ -1,6 +1,6 @@
-import { errorMismatch } from '../../support/requests/expected-errors.js'
-import type { Exchange } from '../../support/requests/session.js'
-import type { Difference } from './difference.js'
+import { errorMismatch } from '../../support/requests/expected-errors.ts'
+import type { Exchange } from '../../support/requests/session.ts'
+import type { Difference } from './difference.ts'
 
 /**
  * Checks Apache Kafka's responses against the errors that a script's steps expect.

@@ -1,24 +1,33 @@
 import { join } from 'node:path'
-import { ApiKey } from '../../../src/protocol/api-keys.js'
-import type { DescribeQuorumResponse } from '../../../src/protocol/schema/describe-quorum.js'
-import { type ApacheKafka, startApacheKafka } from '../../support/apache-kafka/apache-kafka.js'
-import { NODES, NodeProcesses } from '../../support/node-processes.js'
-import { request } from '../../support/samsa-command.js'
-import type { Teardown } from '../../support/teardown.js'
-import { until } from '../../support/until.js'
+import { ApiKey } from '../../../src/protocol/api-keys.ts'
+import type { DescribeQuorumResponse } from '../../../src/protocol/schema/describe-quorum.ts'
+import { type ApacheKafka, startApacheKafka } from '../../support/apache-kafka/apache-kafka.ts'
+import { NODES, NodeProcesses } from '../../support/node-processes.ts'
+import { request } from '../../support/samsa-command.ts'
+import type { Teardown } from '../../support/teardown.ts'
+import { until } from '../../support/until.ts'
 
 export type Kind = 'samsa' | 'kafka'
 
 /** A cluster of three combined nodes, each running samsa or Apache Kafka. */
 export class MixedNodes {
   readonly #apache = new Map<number, ApacheKafka>()
+  private readonly t: Teardown
+  private readonly directory: string
+  private readonly kinds: readonly Kind[]
+  private readonly nodes: NodeProcesses
 
   private constructor(
-    private readonly t: Teardown,
-    private readonly directory: string,
-    private readonly kinds: readonly Kind[],
-    private readonly nodes: NodeProcesses,
-  ) {}
+    t: Teardown,
+    directory: string,
+    kinds: readonly Kind[],
+    nodes: NodeProcesses,
+  ) {
+    this.t = t
+    this.directory = directory
+    this.kinds = kinds
+    this.nodes = nodes
+  }
 
   /** @param kinds the implementations of nodes 1, 2 and 3 */
   static async start(

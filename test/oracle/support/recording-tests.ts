@@ -1,8 +1,8 @@
 import type { Test } from 'tap'
-import { assertSameResponses } from './assert-responses.js'
-import { samsa } from './brokers.js'
-import { readDeviations, readRecording } from './recordings.js'
-import type { Script } from './script.js'
+import { assertSameResponses } from './assert-responses.ts'
+import { samsa } from './brokers.ts'
+import { readDeviations, readRecording } from './recordings.ts'
+import type { Script } from './script.ts'
 
 /** The scripts that run in CI, but not in `npm test`. */
 const SLOW = [

@@ -2,8 +2,8 @@
 // samsa where it deliberately differs.
 import { existsSync } from 'node:fs'
 import { readFile, rm, writeFile } from 'node:fs/promises'
-import type { Exchange } from '../../support/requests/session.js'
-import { unmetExpectations } from './expectations.js'
+import type { Exchange } from '../../support/requests/session.ts'
+import { unmetExpectations } from './expectations.ts'
 
 function fileOf(folder: 'recordings' | 'deviations', script: string): URL {
   return new URL(`../${folder}/${script}.golden.json`, import.meta.url)

@@ -1,6 +1,6 @@
-import { type Exchange, Session } from '../../support/requests/session.js'
-import { splitAddress } from '../../support/wire-client.js'
-import type { Script } from './script.js'
+import { type Exchange, Session } from '../../support/requests/session.ts'
+import { splitAddress } from '../../support/wire-client.ts'
+import type { Script } from './script.ts'
 
 /** Runs a script against the broker at `host:port`, and passes each exchange to `onExchange`. */
 export async function runScript(

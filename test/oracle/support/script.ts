@@ -1,6 +1,6 @@
-import { apis } from '../../../src/protocol/apis.js'
-import type { secured } from '../../support/requests/secured.js'
-import type { Session } from '../../support/requests/session.js'
+import { apis } from '../../../src/protocol/apis.ts'
+import type { secured } from '../../support/requests/secured.ts'
+import type { Session } from '../../support/requests/session.ts'
 
 /** A sequence of requests that runs against each broker. `name` also names its recording. */
 export interface Script {

@@ -1,6 +1,6 @@
-import type { Random } from '../../../src/env/random.js'
-import { batchOf, produceTo } from '../../support/requests/fixtures.js'
-import type { Session } from '../../support/requests/session.js'
+import type { Random } from '../../../src/env/random.ts'
+import { batchOf, produceTo } from '../../support/requests/fixtures.ts'
+import type { Session } from '../../support/requests/session.ts'
 import {
   AckType,
   awaitShareLoaded,
@@ -12,7 +12,7 @@ import {
   SHORT_WAIT,
   type SharePartition,
   ShareSessionMember,
-} from './share-requests.js'
+} from './share-requests.ts'
 
 const MEMBERS = ['a', 'b', 'c']
 const FINAL_KINDS: readonly number[] = [AckType.ACCEPT, AckType.REJECT, AckType.GAP]
@@ -33,12 +33,14 @@ export class ShareHistory {
   #topicId = ''
   /** The offset of the next record. */
   #next = 0
+  private readonly t: Session
+  private readonly random: Random
+  readonly groupId: string
 
-  constructor(
-    private readonly t: Session,
-    private readonly random: Random,
-    readonly groupId: string,
-  ) {
+  constructor(t: Session, random: Random, groupId: string) {
+    this.t = t
+    this.random = random
+    this.groupId = groupId
     this.#members = MEMBERS.map((id) => new ShareSessionMember(t, groupId, id))
     this.#maxDeliveryCount = 2 + random.int(6)
   }

@@ -1,6 +1,6 @@
-import { ApiKey } from '../../../src/protocol/api-keys.js'
-import { createTopic } from '../../support/requests/fixtures.js'
-import type { Body, RequestOptions, Session } from '../../support/requests/session.js'
+import { ApiKey } from '../../../src/protocol/api-keys.ts'
+import { createTopic } from '../../support/requests/fixtures.ts'
+import type { Body, RequestOptions, Session } from '../../support/requests/session.ts'
 
 /** The acknowledgement types. */
 export const AckType = { GAP: 0, ACCEPT: 1, RELEASE: 2, REJECT: 3, RENEW: 4 } as const
@@ -41,13 +41,17 @@ export const REDELIVERY_WAIT = { maxWaitMs: 2000 }
 /** A member of a share group with its own connection, which tracks its session epoch. */
 export class ShareSessionMember {
   epoch = 0
+  private readonly t: Session
+  readonly groupId: string
+  readonly memberId: string
+  readonly version
 
-  constructor(
-    private readonly t: Session,
-    readonly groupId: string,
-    readonly memberId: string,
-    readonly version = 2,
-  ) {}
+  constructor(t: Session, groupId: string, memberId: string, version = 2) {
+    this.t = t
+    this.groupId = groupId
+    this.memberId = memberId
+    this.version = version
+  }
 
   async fetch(
     label: string,

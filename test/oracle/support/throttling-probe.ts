@@ -1,10 +1,10 @@
 import { connect } from 'node:net'
-import { ApiKey } from '../../../src/protocol/api-keys.js'
-import { encodeRequestFrame } from '../../../src/protocol/codec/headers.js'
-import { ProduceRequest } from '../../../src/protocol/schema/produce.js'
-import { batchOf, createTopic } from '../../support/requests/fixtures.js'
-import { type Body, Session } from '../../support/requests/session.js'
-import { WireClient } from '../../support/wire-client.js'
+import { ApiKey } from '../../../src/protocol/api-keys.ts'
+import { encodeRequestFrame } from '../../../src/protocol/codec/headers.ts'
+import { ProduceRequest } from '../../../src/protocol/schema/produce.ts'
+import { batchOf, createTopic } from '../../support/requests/fixtures.ts'
+import { type Body, Session } from '../../support/requests/session.ts'
+import { WireClient } from '../../support/wire-client.ts'
 
 /** Short quota windows, which keep the throttle times short. */
 export const WINDOWS = {
@@ -37,8 +37,11 @@ const QUOTAS = {
 export class ThrottlingProbe {
   readonly observations: Record<string, number | string> = {}
   readonly #clients = new Map<string, WireClient>()
+  private readonly bootstrap: string
 
-  constructor(private readonly bootstrap: string) {}
+  constructor(bootstrap: string) {
+    this.bootstrap = bootstrap
+  }
 
   static async run(bootstrap: string): Promise<Observations> {
     const probe = new ThrottlingProbe(bootstrap)

@@ -1,8 +1,8 @@
-import { ApiKey } from '../../../src/protocol/api-keys.js'
-import { uuidHashCode } from '../../../src/protocol/java/uuid.js'
-import { heartbeatBody, LEAVE } from '../../support/requests/consumer-requests.js'
-import { awaitTopic, createTopic } from '../../support/requests/fixtures.js'
-import type { Session } from '../../support/requests/session.js'
+import { ApiKey } from '../../../src/protocol/api-keys.ts'
+import { uuidHashCode } from '../../../src/protocol/java/uuid.ts'
+import { heartbeatBody, LEAVE } from '../../support/requests/consumer-requests.ts'
+import { awaitTopic, createTopic } from '../../support/requests/fixtures.ts'
+import type { Session } from '../../support/requests/session.ts'
 
 const MAX_TRIES = 5_000
 /** The size of the hash tables that hold a script's topics. Smaller tables are also powers of two. */

@@ -1,8 +1,8 @@
-import { ApiKey } from '../../../src/protocol/api-keys.js'
-import { ErrorCode } from '../../../src/protocol/errors.js'
-import { createTopic, withTopicIds } from '../../support/requests/fixtures.js'
-import { dataOf, readPartition } from '../../support/requests/partition-log.js'
-import type { Body, RequestOptions, Session } from '../../support/requests/session.js'
+import { ApiKey } from '../../../src/protocol/api-keys.ts'
+import { ErrorCode } from '../../../src/protocol/errors.ts'
+import { createTopic, withTopicIds } from '../../support/requests/fixtures.ts'
+import { dataOf, readPartition } from '../../support/requests/partition-log.ts'
+import type { Body, RequestOptions, Session } from '../../support/requests/session.ts'
 import {
   addPartitions,
   awaitCompleted,
@@ -14,7 +14,7 @@ import {
   producerOf,
   type Topic,
   transactionalBatch,
-} from '../../support/requests/transaction-requests.js'
+} from '../../support/requests/transaction-requests.ts'
 
 /** The topic whose offsets the clients commit. */
 export const INPUT = 'input'
@@ -33,14 +33,18 @@ const pastPreviousTransaction: RequestOptions = {
 export class TransactionalClient {
   /** The next sequence number in the output partition. */
   sequence = 0
+  private readonly t: Session
+  /** Whether the client uses the requests of transaction version 2. */
+  readonly isVersion2: boolean
+  readonly output: Topic
+  producer: Producer
 
-  private constructor(
-    private readonly t: Session,
-    /** Whether the client uses the requests of transaction version 2. */
-    readonly isVersion2: boolean,
-    readonly output: Topic,
-    public producer: Producer,
-  ) {}
+  private constructor(t: Session, isVersion2: boolean, output: Topic, producer: Producer) {
+    this.t = t
+    this.isVersion2 = isVersion2
+    this.output = output
+    this.producer = producer
+  }
 
   /** Initializes the transactional id `name`. By default, it writes to a new topic of that name. */
   static async start(

@@ -1,6 +1,6 @@
-import { ApiKey } from '../../../src/protocol/api-keys.js'
-import type { Body, Session } from '../../support/requests/session.js'
-import type { ReportProblem } from './workload.js'
+import { ApiKey } from '../../../src/protocol/api-keys.ts'
+import type { Body, Session } from '../../support/requests/session.ts'
+import type { ReportProblem } from './workload.ts'
 
 const [ANY, TOPIC, GROUP, PREFIXED, READ, ALLOW] = [1, 2, 3, 4, 3, 3]
 

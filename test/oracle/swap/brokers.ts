@@ -5,11 +5,11 @@ import {
   configureApacheKafka,
   launchApacheKafka,
   reachable,
-} from '../../support/apache-kafka/apache-kafka.js'
-import { freePort } from '../../support/ports.js'
-import { Session } from '../../support/requests/session.js'
-import { Samsa } from '../../support/samsa-command.js'
-import { type Teardown, temporaryDirectory } from '../../support/teardown.js'
+} from '../../support/apache-kafka/apache-kafka.ts'
+import { freePort } from '../../support/ports.ts'
+import { Session } from '../../support/requests/session.ts'
+import { Samsa } from '../../support/samsa-command.ts'
+import { type Teardown, temporaryDirectory } from '../../support/teardown.ts'
 
 /** The partition count of `__transaction_state`. */
 export const STATE_PARTITIONS = 3
@@ -56,13 +56,23 @@ export class MarkersSkippedError extends Error {}
 
 /** A data directory and server.properties that successive brokers share. */
 export class Directory {
+  private readonly t: Teardown
+  private readonly options: ApacheKafkaOptions & { readonly port: number }
+  private readonly propertiesFile: string
+  /** The log directory. */
+  readonly data: string
+
   private constructor(
-    private readonly t: Teardown,
-    private readonly options: ApacheKafkaOptions & { readonly port: number },
-    private readonly propertiesFile: string,
-    /** The log directory. */
-    readonly data: string,
-  ) {}
+    t: Teardown,
+    options: ApacheKafkaOptions & { readonly port: number },
+    propertiesFile: string,
+    data: string,
+  ) {
+    this.t = t
+    this.options = options
+    this.propertiesFile = propertiesFile
+    this.data = data
+  }
 
   /** @param standalone whether the quorum is dynamic, which requires Apache Kafka to start first */
   static async create(t: Teardown, standalone: boolean): Promise<Directory> {

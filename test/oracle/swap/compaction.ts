@@ -1,10 +1,10 @@
-import { recordsOf } from '../../../src/protocol/records/index.js'
-import { readPartition } from '../../support/requests/partition-log.js'
-import type { Session } from '../../support/requests/session.js'
-import { until } from '../../support/until.js'
-import { type Ledger, textOf } from './ledger.js'
-import { COMPACTED } from './names.js'
-import type { ReportProblem } from './workload.js'
+import { recordsOf } from '../../../src/protocol/records/index.ts'
+import { readPartition } from '../../support/requests/partition-log.ts'
+import type { Session } from '../../support/requests/session.ts'
+import { until } from '../../support/until.ts'
+import { type Ledger, textOf } from './ledger.ts'
+import { COMPACTED } from './names.ts'
+import type { ReportProblem } from './workload.ts'
 
 const KEYS = 30
 const BATCHES = 6
@@ -18,8 +18,11 @@ export class Compaction {
   readonly #written = new Map<number, string>()
   readonly #latest = new Map<string, string | null>()
   #count = 0
+  private readonly ledger: Ledger
 
-  constructor(private readonly ledger: Ledger) {}
+  constructor(ledger: Ledger) {
+    this.ledger = ledger
+  }
 
   async write(session: Session): Promise<void> {
     for (let i = 0; i < BATCHES; i++) {

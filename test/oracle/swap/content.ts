@@ -1,7 +1,7 @@
-import { ApiKey } from '../../../src/protocol/api-keys.js'
-import { baseTimestamp } from '../../../src/protocol/records/index.js'
-import { contentOfLog, lookUp, readPartition } from '../../support/requests/partition-log.js'
-import type { Body, Session } from '../../support/requests/session.js'
+import { ApiKey } from '../../../src/protocol/api-keys.ts'
+import { baseTimestamp } from '../../../src/protocol/records/index.ts'
+import { contentOfLog, lookUp, readPartition } from '../../support/requests/partition-log.ts'
+import type { Body, Session } from '../../support/requests/session.ts'
 import {
   COMPACTED,
   CONFIGURED_GROUP,
@@ -11,7 +11,7 @@ import {
   STREAMS,
   TOPICS,
   TRANSACTIONS,
-} from './names.js'
+} from './names.ts'
 
 const LATEST_TIMESTAMP = -3n
 const RESOURCES = [

@@ -1,17 +1,17 @@
 // Helpers that compare the records which samsa's and Apache Kafka's coordinators write for the same workload.
 import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
-import { ApiKey } from '../../../src/protocol/api-keys.js'
-import { dumpLog } from '../../support/apache-kafka/dump-log.js'
-import { createTopic } from '../../support/requests/fixtures.js'
-import { joinBody, syncBody } from '../../support/requests/group-requests.js'
-import type { Session } from '../../support/requests/session.js'
-import { consumerMembers, streamsMembers } from './group-members.js'
-import { Ledger } from './ledger.js'
-import { MEMBERS, PLAIN, TOPICS, TRANSACTIONS } from './names.js'
-import { PreparedTransactions } from './prepared.js'
-import { Transactions } from './transactions.js'
-import { awaitGroup, commit, type ReportProblem } from './workload.js'
+import { ApiKey } from '../../../src/protocol/api-keys.ts'
+import { dumpLog } from '../../support/apache-kafka/dump-log.ts'
+import { createTopic } from '../../support/requests/fixtures.ts'
+import { joinBody, syncBody } from '../../support/requests/group-requests.ts'
+import type { Session } from '../../support/requests/session.ts'
+import { consumerMembers, streamsMembers } from './group-members.ts'
+import { Ledger } from './ledger.ts'
+import { MEMBERS, PLAIN, TOPICS, TRANSACTIONS } from './names.ts'
+import { PreparedTransactions } from './prepared.ts'
+import { Transactions } from './transactions.ts'
+import { awaitGroup, commit, type ReportProblem } from './workload.ts'
 
 const MEMBER_ID_REQUIRED = 79
 

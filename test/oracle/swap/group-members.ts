@@ -1,9 +1,9 @@
-import type { Session } from '../../support/requests/session.js'
-import { until } from '../../support/until.js'
-import { type AssignedMember, ConsumerMember } from '../../support/workload/group-members.js'
-import { StreamsMember } from '../../support/workload/streams-member.js'
-import { CONSUMERS, PLAIN, STREAMS, TOPICS } from './names.js'
-import { awaitGroup, commit, type ReportProblem } from './workload.js'
+import type { Session } from '../../support/requests/session.ts'
+import { until } from '../../support/until.ts'
+import { type AssignedMember, ConsumerMember } from '../../support/workload/group-members.ts'
+import { StreamsMember } from '../../support/workload/streams-member.ts'
+import { CONSUMERS, PLAIN, STREAMS, TOPICS } from './names.ts'
+import { awaitGroup, commit, type ReportProblem } from './workload.ts'
 
 const IDS = ['Zm9vYmFyYmF6cXV4cXV1eA', 'cXV1eHF1eGJhemJhcmZvbw']
 
@@ -22,11 +22,13 @@ export const streamsMembers = () =>
 /** Two members of a consumer or streams group, which must survive every broker swap. */
 export class GroupMembers {
   #round = 0
+  private readonly group: string
+  private readonly members: readonly AssignedMember[]
 
-  constructor(
-    private readonly group: string,
-    private readonly members: readonly AssignedMember[],
-  ) {}
+  constructor(group: string, members: readonly AssignedMember[]) {
+    this.group = group
+    this.members = members
+  }
 
   /** Checks that epochs and assignments are unchanged. One member then leaves and rejoins. */
   async round(session: Session, reportProblem: ReportProblem): Promise<void> {

@@ -1,13 +1,13 @@
 import { createHash } from 'node:crypto'
-import { ApiKey } from '../../../src/protocol/api-keys.js'
+import { ApiKey } from '../../../src/protocol/api-keys.ts'
 import {
   type BatchInput,
   buildBatch,
   type RecordInput,
   setBaseOffset,
-} from '../../../src/protocol/records/index.js'
-import { identityOf } from '../../support/requests/partition-log.js'
-import type { Session } from '../../support/requests/session.js'
+} from '../../../src/protocol/records/index.ts'
+import { identityOf } from '../../support/requests/partition-log.ts'
+import type { Session } from '../../support/requests/session.ts'
 
 /** Timestamps start this far in the past and increase with each batch. */
 const START_AGE_MS = 50 * 60 * 1000

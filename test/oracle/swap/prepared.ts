@@ -1,18 +1,18 @@
 import { readFileSync, truncateSync } from 'node:fs'
 import { join } from 'node:path'
-import { partitionForKey } from '../../../src/coordinator/partition-for-key.js'
-import { ApiKey } from '../../../src/protocol/api-keys.js'
-import { batchSize } from '../../../src/protocol/records/index.js'
-import { createTopic } from '../../support/requests/fixtures.js'
-import { dataOf, readPartition } from '../../support/requests/partition-log.js'
-import type { Session } from '../../support/requests/session.js'
-import { until } from '../../support/until.js'
-import { logSize, spinUntil, transactionsIn } from '../../support/workload/on-disk.js'
-import { STATE_PARTITIONS } from './brokers.js'
-import { committedOffsets } from './content.js'
-import type { Ledger } from './ledger.js'
-import { Transaction, UNSTABLE_OFFSET_COMMIT } from './transactions.js'
-import { awaitGroup, type ReportProblem } from './workload.js'
+import { partitionForKey } from '../../../src/coordinator/partition-for-key.ts'
+import { ApiKey } from '../../../src/protocol/api-keys.ts'
+import { batchSize } from '../../../src/protocol/records/index.ts'
+import { createTopic } from '../../support/requests/fixtures.ts'
+import { dataOf, readPartition } from '../../support/requests/partition-log.ts'
+import type { Session } from '../../support/requests/session.ts'
+import { until } from '../../support/until.ts'
+import { logSize, spinUntil, transactionsIn } from '../../support/workload/on-disk.ts'
+import { STATE_PARTITIONS } from './brokers.ts'
+import { committedOffsets } from './content.ts'
+import type { Ledger } from './ledger.ts'
+import { Transaction, UNSTABLE_OFFSET_COMMIT } from './transactions.ts'
+import { awaitGroup, type ReportProblem } from './workload.ts'
 
 const TOPIC = 'prepared'
 const PARTITIONS = 20
@@ -38,8 +38,11 @@ export class PreparedTransactions {
   #offset: bigint | undefined
   #round = 0
   #pending: Pending | undefined
+  private readonly ledger: Ledger
 
-  constructor(private readonly ledger: Ledger) {}
+  constructor(ledger: Ledger) {
+    this.ledger = ledger
+  }
 
   /** Runs a transaction that completes on the current broker. */
   async round(session: Session): Promise<void> {

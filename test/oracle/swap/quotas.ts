@@ -1,6 +1,6 @@
-import { ApiKey } from '../../../src/protocol/api-keys.js'
-import type { Session } from '../../support/requests/session.js'
-import type { ReportProblem } from './workload.js'
+import { ApiKey } from '../../../src/protocol/api-keys.ts'
+import type { Session } from '../../support/requests/session.ts'
+import type { ReportProblem } from './workload.ts'
 
 /** Checks the previous broker's quotas, then adds, changes and removes some. */
 export class Quotas {

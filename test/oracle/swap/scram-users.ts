@@ -1,6 +1,6 @@
-import { ApiKey } from '../../../src/protocol/api-keys.js'
-import type { Session } from '../../support/requests/session.js'
-import type { ReportProblem } from './workload.js'
+import { ApiKey } from '../../../src/protocol/api-keys.ts'
+import type { Session } from '../../support/requests/session.ts'
+import type { ReportProblem } from './workload.ts'
 
 const MECHANISMS = [1, 2]
 const MIN_ITERATIONS = 4096

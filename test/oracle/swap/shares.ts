@@ -1,15 +1,15 @@
-import { ApiKey } from '../../../src/protocol/api-keys.js'
-import { JOIN, LEAVE } from '../../support/requests/consumer-requests.js'
-import { batchOf, createTopic, prepareGroups, produceTo } from '../../support/requests/fixtures.js'
-import type { Session } from '../../support/requests/session.js'
-import { until } from '../../support/until.js'
+import { ApiKey } from '../../../src/protocol/api-keys.ts'
+import { JOIN, LEAVE } from '../../support/requests/consumer-requests.ts'
+import { batchOf, createTopic, prepareGroups, produceTo } from '../../support/requests/fixtures.ts'
+import type { Session } from '../../support/requests/session.ts'
+import { until } from '../../support/until.ts'
 import {
   AckType,
   configureGroup,
   SHORT_WAIT,
   ShareSessionMember,
-} from '../support/share-requests.js'
-import type { ReportProblem } from './workload.js'
+} from '../support/share-requests.ts'
+import type { ReportProblem } from './workload.ts'
 
 const TOPIC = 'shared'
 const GROUP = 'sharers'

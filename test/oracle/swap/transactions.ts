@@ -1,10 +1,10 @@
-import { ApiKey } from '../../../src/protocol/api-keys.js'
-import { dataOf, readPartition } from '../../support/requests/partition-log.js'
-import type { Body, Session } from '../../support/requests/session.js'
-import { committedOffsets } from './content.js'
-import type { Ledger } from './ledger.js'
-import { TOPICS, TRANSACTIONAL, TRANSACTIONS } from './names.js'
-import { awaitGroup, type ReportProblem } from './workload.js'
+import { ApiKey } from '../../../src/protocol/api-keys.ts'
+import { dataOf, readPartition } from '../../support/requests/partition-log.ts'
+import type { Body, Session } from '../../support/requests/session.ts'
+import { committedOffsets } from './content.ts'
+import type { Ledger } from './ledger.ts'
+import { TOPICS, TRANSACTIONAL, TRANSACTIONS } from './names.ts'
+import { awaitGroup, type ReportProblem } from './workload.ts'
 
 export const UNSTABLE_OFFSET_COMMIT = 88
 const PARTITIONS = TOPICS[TRANSACTIONS]!.partitions
@@ -24,12 +24,15 @@ interface Written {
 export class Transaction {
   state: 'open' | 'committed' | 'aborted' = 'open'
   readonly #sequences = new Map<string, number>()
+  readonly id: string
+  private readonly producerId: number
+  private readonly producerEpoch: number
 
-  private constructor(
-    readonly id: string,
-    private readonly producerId: number,
-    private readonly producerEpoch: number,
-  ) {}
+  private constructor(id: string, producerId: number, producerEpoch: number) {
+    this.id = id
+    this.producerId = producerId
+    this.producerEpoch = producerEpoch
+  }
 
   /** @param topics the partition count of each topic; all partitions are added */
   static async begin(
@@ -138,8 +141,11 @@ export class Transactions {
   #committedOffset = 0n
   #pendingOffset = 0n
   #round = 0
+  private readonly ledger: Ledger
 
-  constructor(private readonly ledger: Ledger) {}
+  constructor(ledger: Ledger) {
+    this.ledger = ledger
+  }
 
   /** Writes non-transactional records. */
   async writePlain(session: Session): Promise<void> {

@@ -1,9 +1,9 @@
-import { ApiKey } from '../../../src/protocol/api-keys.js'
-import { CompressionType, type RecordInput } from '../../../src/protocol/records/index.js'
-import { createTopic } from '../../support/requests/fixtures.js'
-import { joinBody, syncBody } from '../../support/requests/group-requests.js'
-import type { Body, Session } from '../../support/requests/session.js'
-import { type Ledger, send, textOf } from './ledger.js'
+import { ApiKey } from '../../../src/protocol/api-keys.ts'
+import { CompressionType, type RecordInput } from '../../../src/protocol/records/index.ts'
+import { createTopic } from '../../support/requests/fixtures.ts'
+import { joinBody, syncBody } from '../../support/requests/group-requests.ts'
+import type { Body, Session } from '../../support/requests/session.ts'
+import { type Ledger, send, textOf } from './ledger.ts'
 import {
   APPEND_TIME,
   CODECS,
@@ -14,7 +14,7 @@ import {
   SIMPLE,
   TOPICS,
   TRIMMED,
-} from './names.js'
+} from './names.ts'
 
 const MESSAGE_TOO_LARGE = 10
 const OUT_OF_ORDER_SEQUENCE_NUMBER = 45
@@ -41,8 +41,11 @@ export class Workload {
   #round = 0
   readonly #producers: Producer[] = []
   #member: Body | undefined
+  private readonly ledger: Ledger
 
-  constructor(private readonly ledger: Ledger) {}
+  constructor(ledger: Ledger) {
+    this.ledger = ledger
+  }
 
   /** Creates the topics. */
   async prepare(session: Session): Promise<void> {

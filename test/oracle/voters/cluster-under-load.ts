@@ -1,15 +1,15 @@
 import { join } from 'node:path'
 import type { Test } from 'tap'
-import { installApacheKafka } from '../../support/apache-kafka/apache-kafka.js'
-import { dumpDataDirectory } from '../../support/apache-kafka/dump-log.js'
-import { freePort } from '../../support/ports.js'
-import { temporaryDirectory } from '../../support/teardown.js'
-import type { Kind } from '../support/mixed-nodes.js'
-import { Controllers } from './controllers.js'
-import { History } from './history.js'
-import { countChanges, MetadataChanges } from './metadata-changes.js'
-import { errorsIn, type NodeProcess, startNode } from './node-process.js'
-import { NumberProducer, numbersIn } from './number-producer.js'
+import { installApacheKafka } from '../../support/apache-kafka/apache-kafka.ts'
+import { dumpDataDirectory } from '../../support/apache-kafka/dump-log.ts'
+import { freePort } from '../../support/ports.ts'
+import { temporaryDirectory } from '../../support/teardown.ts'
+import type { Kind } from '../support/mixed-nodes.ts'
+import { Controllers } from './controllers.ts'
+import { History } from './history.ts'
+import { countChanges, MetadataChanges } from './metadata-changes.ts'
+import { errorsIn, type NodeProcess, startNode } from './node-process.ts'
+import { NumberProducer, numbersIn } from './number-producer.ts'
 
 const BROKER = 100
 const CLIENTS = 2
@@ -31,8 +31,10 @@ export class ClusterUnderLoad {
   #broker: NodeProcess | undefined
   #load: MetadataChanges | undefined
   #numbers: NumberProducer | undefined
+  private readonly t: Test
 
-  constructor(private readonly t: Test) {
+  constructor(t: Test) {
+    this.t = t
     installApacheKafka()
     this.#directory = temporaryDirectory(t)
     this.controllers = new Controllers(t, this.#directory, PROPERTIES)

@@ -2,22 +2,22 @@ import { randomBytes } from 'node:crypto'
 import { rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
-import { ApiKey } from '../../../src/protocol/api-keys.js'
-import { ErrorCode } from '../../../src/protocol/errors.js'
-import type { DescribeQuorumResponse } from '../../../src/protocol/schema/describe-quorum.js'
-import { CLUSTER_ID } from '../../support/apache-kafka/apache-kafka.js'
-import { freePorts } from '../../support/ports.js'
-import type { Teardown } from '../../support/teardown.js'
-import { until } from '../../support/until.js'
-import { WireClient } from '../../support/wire-client.js'
-import type { Kind } from '../support/mixed-nodes.js'
+import { ApiKey } from '../../../src/protocol/api-keys.ts'
+import { ErrorCode } from '../../../src/protocol/errors.ts'
+import type { DescribeQuorumResponse } from '../../../src/protocol/schema/describe-quorum.ts'
+import { CLUSTER_ID } from '../../support/apache-kafka/apache-kafka.ts'
+import { freePorts } from '../../support/ports.ts'
+import type { Teardown } from '../../support/teardown.ts'
+import { until } from '../../support/until.ts'
+import { WireClient } from '../../support/wire-client.ts'
+import type { Kind } from '../support/mixed-nodes.ts'
 import {
   HOST,
   type NodeOptions,
   type NodeProcess,
   type Properties,
   startNode,
-} from './node-process.js'
+} from './node-process.ts'
 
 const METADATA = [{ topicName: '__cluster_metadata', partitions: [{ partitionIndex: 0 }] }]
 /** The pause between retries. */
@@ -53,12 +53,15 @@ export class Controllers {
   readonly all: NodeProcess[] = []
   /** Set only for a static quorum. */
   #staticProperties: Properties | undefined
+  private readonly t: Teardown
+  private readonly directory: string
+  private readonly properties: Properties
 
-  constructor(
-    private readonly t: Teardown,
-    private readonly directory: string,
-    private readonly properties: Properties = {},
-  ) {}
+  constructor(t: Teardown, directory: string, properties: Properties = {}) {
+    this.t = t
+    this.directory = directory
+    this.properties = properties
+  }
 
   /** Starts the initial voters (`kraft.version` 1). */
   async start(kinds: readonly Kind[]): Promise<void> {

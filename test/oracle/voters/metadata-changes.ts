@@ -1,10 +1,10 @@
 import { setTimeout } from 'node:timers/promises'
-import type { MetadataRecord } from '../../../src/metadata/record.js'
-import { ApiKey } from '../../../src/protocol/api-keys.js'
-import { ZERO_UUID } from '../../../src/protocol/codec/index.js'
-import { ErrorCode } from '../../../src/protocol/errors.js'
-import type { Teardown } from '../../support/teardown.js'
-import { type RequestOutcome, WireClient } from '../../support/wire-client.js'
+import type { MetadataRecord } from '../../../src/metadata/record.ts'
+import { ApiKey } from '../../../src/protocol/api-keys.ts'
+import { ZERO_UUID } from '../../../src/protocol/codec/index.ts'
+import { ErrorCode } from '../../../src/protocol/errors.ts'
+import type { Teardown } from '../../support/teardown.ts'
+import { type RequestOutcome, WireClient } from '../../support/wire-client.ts'
 
 const TOPIC = 2
 /** The pause between a client's changes, which leaves CPU time for the nodes. */

@@ -6,10 +6,10 @@ import {
   launchApacheKafka,
   reachable,
   runTool,
-} from '../../support/apache-kafka/apache-kafka.js'
-import { Samsa, samsa } from '../../support/samsa-command.js'
-import type { Teardown } from '../../support/teardown.js'
-import type { Kind } from '../support/mixed-nodes.js'
+} from '../../support/apache-kafka/apache-kafka.ts'
+import { Samsa, samsa } from '../../support/samsa-command.ts'
+import type { Teardown } from '../../support/teardown.ts'
+import type { Kind } from '../support/mixed-nodes.ts'
 
 export const HOST = '127.0.0.1'
 /** A node waits for the others, which may start slowly. */

@@ -1,10 +1,10 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
-import { committedBatch, entryBatches } from '../../../src/raft/records.js'
-import { clientOf } from '../../support/copier.js'
-import type { Teardown } from '../../support/teardown.js'
-import { until } from '../../support/until.js'
+import { committedBatch, entryBatches } from '../../../src/raft/records.ts'
+import { clientOf } from '../../support/copier.ts'
+import type { Teardown } from '../../support/teardown.ts'
+import { until } from '../../support/until.ts'
 
 const TOPIC = 'numbers'
 const PAUSE_MS = 50

@@ -1,8 +1,8 @@
 import t from 'tap'
-import { missingForApacheKafka } from '../../support/apache-kafka/apache-kafka.js'
-import type { Kind } from '../support/mixed-nodes.js'
-import { ClusterUnderLoad } from './cluster-under-load.js'
-import { Replacement } from './replacement.js'
+import { missingForApacheKafka } from '../../support/apache-kafka/apache-kafka.ts'
+import type { Kind } from '../support/mixed-nodes.ts'
+import { ClusterUnderLoad } from './cluster-under-load.ts'
+import { Replacement } from './replacement.ts'
 
 const missing = missingForApacheKafka()
 

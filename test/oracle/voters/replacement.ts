@@ -1,6 +1,6 @@
-import type { Kind } from '../support/mixed-nodes.js'
-import type { Controllers, Quorum, VoterChange } from './controllers.js'
-import type { NodeProcess } from './node-process.js'
+import type { Kind } from '../support/mixed-nodes.ts'
+import type { Controllers, Quorum, VoterChange } from './controllers.ts'
+import type { NodeProcess } from './node-process.ts'
 
 const ADDS = 'adds a voter'
 const REMOVES_ANOTHER = 'removes another voter'
@@ -14,11 +14,13 @@ function caseOf({ type, voter, leader }: VoterChange): string {
 /** Replaces all members of a quorum, with each kind of leader doing each kind of change. */
 export class Replacement {
   readonly #done = new Set<string>()
+  private readonly controllers: Controllers
+  private readonly log: (text: string) => void
 
-  constructor(
-    private readonly controllers: Controllers,
-    private readonly log: (text: string) => void,
-  ) {}
+  constructor(controllers: Controllers, log: (text: string) => void) {
+    this.controllers = controllers
+    this.log = log
+  }
 
   /** Replaces each voter with a new node of the same implementation. */
   async replaceAll(): Promise<void> {

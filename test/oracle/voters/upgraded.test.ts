@@ -1,9 +1,9 @@
 import t from 'tap'
-import { missingForApacheKafka } from '../../support/apache-kafka/apache-kafka.js'
-import type { Kind } from '../support/mixed-nodes.js'
-import { ClusterUnderLoad } from './cluster-under-load.js'
-import type { Quorum } from './controllers.js'
-import type { NodeProcess } from './node-process.js'
+import { missingForApacheKafka } from '../../support/apache-kafka/apache-kafka.ts'
+import type { Kind } from '../support/mixed-nodes.ts'
+import { ClusterUnderLoad } from './cluster-under-load.ts'
+import type { Quorum } from './controllers.ts'
+import type { NodeProcess } from './node-process.ts'
 
 const missing = missingForApacheKafka()
 

@@ -1,17 +1,20 @@
 import { spawn } from 'node:child_process'
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
-import { type RunOptions, type RunResult, run } from '../../support/run.js'
-import type { Teardown } from '../../support/teardown.js'
-import { until } from '../../support/until.js'
+import { type RunOptions, type RunResult, run } from '../../support/run.ts'
+import type { Teardown } from '../../support/teardown.ts'
+import { until } from '../../support/until.ts'
 
 /** The Docker CLI, or podman, which takes the same arguments. */
 export class Engine {
-  private constructor(
-    private readonly command: string,
-    /** The variables for programs that use Docker's API. */
-    readonly environment: Readonly<Record<string, string>>,
-  ) {}
+  private readonly command: string
+  /** The variables for programs that use Docker's API. */
+  readonly environment: Readonly<Record<string, string>>
+
+  private constructor(command: string, environment: Readonly<Record<string, string>>) {
+    this.command = command
+    this.environment = environment
+  }
 
   /** Uses podman if `test/packaging/containers/setup` has installed it, and otherwise Docker. */
   static async start(t: Teardown): Promise<Engine> {

@@ -2,9 +2,9 @@ import { execFileSync } from 'node:child_process'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Test } from 'tap'
-import { temporaryDirectory } from '../../support/teardown.js'
-import { until } from '../../support/until.js'
-import type { Engine } from './engine.js'
+import { temporaryDirectory } from '../../support/teardown.ts'
+import { until } from '../../support/until.ts'
+import type { Engine } from './engine.ts'
 
 const SECRETS = '/etc/kafka/secrets'
 const JAAS = `KafkaServer {

@@ -5,9 +5,9 @@ import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { Kafka, logLevel } from 'kafkajs'
 import type { Test } from 'tap'
-import { temporaryDirectory } from '../../support/teardown.js'
-import { installPackages, mustRun } from '../examples/package.js'
-import type { Engine } from './engine.js'
+import { temporaryDirectory } from '../../support/teardown.ts'
+import { installPackages, mustRun } from '../examples/package.ts'
+import type { Engine } from './engine.ts'
 
 const INSTALLING_MS = 300_000
 /**

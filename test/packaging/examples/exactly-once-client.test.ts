@@ -1,6 +1,6 @@
 import t from 'tap'
-import { installedExample, reportIn, tryExample } from './example.js'
-import { junitTests } from './report.js'
+import { installedExample, reportIn, tryExample } from './example.ts'
+import { junitTests } from './report.ts'
 
 t.test('the client without a Kafka library copies every record once', async (t) => {
   await tryExample(t, await installedExample(t, 'exactly-once-client'), {

@@ -1,8 +1,8 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t from 'tap'
-import { installedExample } from './example.js'
-import { runWithoutTap } from './package.js'
+import { installedExample } from './example.ts'
+import { runWithoutTap } from './package.ts'
 
 t.test('the README: find the bug, fix it and replay', async (t) => {
   const cwd = await installedExample(t, 'explore-kafkajs')

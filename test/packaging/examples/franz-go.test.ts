@@ -1,9 +1,9 @@
 import t from 'tap'
-import { temporaryDirectory } from '../../support/teardown.js'
-import { released } from '../release/built.js'
-import { copyExample, reportIn, tryExample } from './example.js'
-import { mustRun } from './package.js'
-import { goTests } from './report.js'
+import { temporaryDirectory } from '../../support/teardown.ts'
+import { released } from '../release/built.ts'
+import { copyExample, reportIn, tryExample } from './example.ts'
+import { mustRun } from './package.ts'
+import { goTests } from './report.ts'
 
 t.test('franz-go with go test', async (t) => {
   const folder = copyExample(t, 'franz-go')

@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs'
 import t from 'tap'
-import { released } from '../release/built.js'
-import { copyExample, reportIn, tryExample } from './example.js'
-import { mustRun } from './package.js'
-import { junitTests } from './report.js'
+import { released } from '../release/built.ts'
+import { copyExample, reportIn, tryExample } from './example.ts'
+import { mustRun } from './package.ts'
+import { junitTests } from './report.ts'
 
 const INSTALLING_MS = 300_000
 

@@ -1,6 +1,6 @@
 import t from 'tap'
-import { installedExample, reportIn, tryExample } from './example.js'
-import { jestTests } from './report.js'
+import { installedExample, reportIn, tryExample } from './example.ts'
+import { jestTests } from './report.ts'
 
 t.test('kafkajs with jest', async (t) => {
   await tryExample(t, await installedExample(t, 'kafkajs-jest'), {

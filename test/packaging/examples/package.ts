@@ -1,8 +1,8 @@
 import { existsSync, mkdirSync, readdirSync, renameSync } from 'node:fs'
 import { writeFile } from 'node:fs/promises'
 import { join, resolve } from 'node:path'
-import { type RunOptions, type RunResult, run } from '../../support/run.js'
-import { until } from '../../support/until.js'
+import { type RunOptions, type RunResult, run } from '../../support/run.ts'
+import { until } from '../../support/until.ts'
 
 const PACKING_MS = 180_000
 const INSTALLING_MS = 300_000

@@ -1,7 +1,7 @@
 import t from 'tap'
-import { installedExample, reportIn, tryExample } from './example.js'
-import { mustRun } from './package.js'
-import { junitTests } from './report.js'
+import { installedExample, reportIn, tryExample } from './example.ts'
+import { mustRun } from './package.ts'
+import { junitTests } from './report.ts'
 
 t.test('@platformatic/kafka with vitest', async (t) => {
   const folder = await installedExample(t, 'platformatic-vitest')

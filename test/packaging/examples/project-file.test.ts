@@ -1,12 +1,12 @@
 // The part `containers` checks the same example in Compose.
 import { join } from 'node:path'
 import t from 'tap'
-import { Samsa } from '../../support/samsa-command.js'
-import { released } from '../release/built.js'
-import { reportIn, tryExample } from './example.js'
-import { mustRun } from './package.js'
-import { checkProject, installedProject } from './project-file.js'
-import { junitTests } from './report.js'
+import { Samsa } from '../../support/samsa-command.ts'
+import { released } from '../release/built.ts'
+import { reportIn, tryExample } from './example.ts'
+import { mustRun } from './package.ts'
+import { checkProject, installedProject } from './project-file.ts'
+import { junitTests } from './report.ts'
 
 const INSTALLING_MS = 300_000
 const STARTING_MS = 60_000

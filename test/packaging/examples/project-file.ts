@@ -1,9 +1,9 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Test } from 'tap'
-import { freePort } from '../../support/ports.js'
-import { installedExample, reportIn, tryExample } from './example.js'
-import { junitTests } from './report.js'
+import { freePort } from '../../support/ports.ts'
+import { installedExample, reportIn, tryExample } from './example.ts'
+import { junitTests } from './report.ts'
 
 /** Installs the example `project-file`, with free ports in place of its fixed ones. */
 export async function installedProject(t: Test): Promise<string> {

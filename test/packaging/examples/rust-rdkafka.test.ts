@@ -1,6 +1,6 @@
 import t from 'tap'
-import { commandEnvironment, copyExample } from './example.js'
-import { runWithoutTap } from './package.js'
+import { commandEnvironment, copyExample } from './example.ts'
+import { runWithoutTap } from './package.ts'
 
 t.test('rust-rdkafka with samsa exec', async (t) => {
   const { code, stdout, stderr } = await runWithoutTap('samsa', ['exec', '--', 'cargo', 'test'], {

@@ -1,6 +1,6 @@
 import t from 'tap'
-import { installedExample, reportIn, tryExample } from './example.js'
-import { junitTests } from './report.js'
+import { installedExample, reportIn, tryExample } from './example.ts'
+import { junitTests } from './report.ts'
 
 t.test('Avro with kafkajs and its schema registry client', async (t) => {
   await tryExample(t, await installedExample(t, 'schema-registry-node-test'), {

@@ -1,9 +1,9 @@
 import { cpSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import t from 'tap'
-import { released } from '../release/built.js'
-import { copyExample, SAMSA_BEHAVIOURS, surefireReports, tryExample } from './example.js'
-import { mustRun } from './package.js'
+import { released } from '../release/built.ts'
+import { copyExample, SAMSA_BEHAVIOURS, surefireReports, tryExample } from './example.ts'
+import { mustRun } from './package.ts'
 
 const INSTALLING_MS = 600_000
 

@@ -1,12 +1,12 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t from 'tap'
-import { containing } from '../../support/assert-match.js'
-import { temporaryDirectory } from '../../support/teardown.js'
-import { reportIn, surefireReports } from '../examples/example.js'
-import { junitTests, type ReportedTest } from '../examples/report.js'
-import { released } from '../release/built.js'
-import { cloneOf, documented, projectWith, shell, tryShell, VERSION } from './project.js'
+import { containing } from '../../support/assert-match.ts'
+import { temporaryDirectory } from '../../support/teardown.ts'
+import { reportIn, surefireReports } from '../examples/example.ts'
+import { junitTests, type ReportedTest } from '../examples/report.ts'
+import { released } from '../release/built.ts'
+import { cloneOf, documented, projectWith, shell, tryShell, VERSION } from './project.ts'
 
 const HERE = `${process.platform}-${process.arch}`
 const OTHER = 'win32-x64'

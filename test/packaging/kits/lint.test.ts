@@ -1,7 +1,7 @@
 // The part kit-go runs go vet, which shares its compilation with the tests.
 import { join } from 'node:path'
 import t from 'tap'
-import { runWithoutTap } from '../examples/package.js'
+import { runWithoutTap } from '../examples/package.ts'
 
 const LINTERS = process.env.SAMSA_TEST_LINTERS!
 const timeoutMs = 300_000

@@ -2,10 +2,10 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { pathToFileURL } from 'node:url'
-import { snippetsOf } from '../../support/doc-snippets.js'
-import type { RunResult } from '../../support/run.js'
-import { type Teardown, temporaryDirectory } from '../../support/teardown.js'
-import { runWithoutTap } from '../examples/package.js'
+import { snippetsOf } from '../../support/doc-snippets.ts'
+import type { RunResult } from '../../support/run.ts'
+import { type Teardown, temporaryDirectory } from '../../support/teardown.ts'
+import { runWithoutTap } from '../examples/package.ts'
 
 type Texts = Readonly<Record<string, string>>
 

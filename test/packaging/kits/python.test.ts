@@ -1,7 +1,7 @@
 import { dirname } from 'node:path'
 import t from 'tap'
-import { released } from '../release/built.js'
-import { cloneOf, documented, projectWith, shell } from './project.js'
+import { released } from '../release/built.ts'
+import { cloneOf, documented, projectWith, shell } from './project.ts'
 
 const ACTIVATE = 'python3 -m venv .venv; . .venv/bin/activate'
 const FILES = {

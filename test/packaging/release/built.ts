@@ -1,8 +1,8 @@
 import { existsSync, mkdirSync, readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { basename, join, resolve } from 'node:path'
-import { type Teardown, temporaryDirectory } from '../../support/teardown.js'
-import { until } from '../../support/until.js'
-import { mustRun } from '../examples/package.js'
+import { type Teardown, temporaryDirectory } from '../../support/teardown.ts'
+import { until } from '../../support/until.ts'
+import { mustRun } from '../examples/package.ts'
 
 const BUILDING_MS = 600_000
 /** A persistent directory, or by default one per compilation of the tests. */

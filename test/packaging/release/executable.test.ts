@@ -4,14 +4,14 @@ import { chmodSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync }
 import { dirname, resolve } from 'node:path'
 import { Kafka, logLevel } from 'kafkajs'
 import t, { type Test } from 'tap'
-import { skipUnlessLinux } from '../../support/platform.js'
-import { run } from '../../support/run.js'
-import { temporaryDirectory } from '../../support/teardown.js'
-import { until } from '../../support/until.js'
-import { runWithoutTap } from '../examples/package.js'
-import { allAddonsIn, loadedAddons, useAddons } from './addons.js'
-import { released } from './built.js'
-import { withoutLibatomic } from './libatomic.js'
+import { skipUnlessLinux } from '../../support/platform.ts'
+import { run } from '../../support/run.ts'
+import { temporaryDirectory } from '../../support/teardown.ts'
+import { until } from '../../support/until.ts'
+import { runWithoutTap } from '../examples/package.ts'
+import { allAddonsIn, loadedAddons, useAddons } from './addons.ts'
+import { released } from './built.ts'
+import { withoutLibatomic } from './libatomic.ts'
 
 const BYTES_MAX = 190_000_000
 /** An environment without Node, libatomic, other programs or tap's options. */

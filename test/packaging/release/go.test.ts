@@ -1,9 +1,9 @@
 import { cpSync } from 'node:fs'
 import t from 'tap'
-import { temporaryDirectory } from '../../support/teardown.js'
-import { reportIn, SAMSA_BEHAVIOURS, tryExample } from '../examples/example.js'
-import { goTests } from '../examples/report.js'
-import { pathWithSamsa } from './built.js'
+import { temporaryDirectory } from '../../support/teardown.ts'
+import { reportIn, SAMSA_BEHAVIOURS, tryExample } from '../examples/example.ts'
+import { goTests } from '../examples/report.ts'
+import { pathWithSamsa } from './built.ts'
 
 t.test('the Go kit', async (t) => {
   const folder = temporaryDirectory(t)

@@ -1,8 +1,8 @@
 import { cpSync } from 'node:fs'
 import t from 'tap'
-import { temporaryDirectory } from '../../support/teardown.js'
-import { SAMSA_BEHAVIOURS, surefireReports, tryExample } from '../examples/example.js'
-import { pathWithSamsa } from './built.js'
+import { temporaryDirectory } from '../../support/teardown.ts'
+import { SAMSA_BEHAVIOURS, surefireReports, tryExample } from '../examples/example.ts'
+import { pathWithSamsa } from './built.ts'
 
 t.test('the Java kit', async (t) => {
   const folder = temporaryDirectory(t)

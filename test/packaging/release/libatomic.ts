@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { type Teardown, temporaryDirectory } from '../../support/teardown.js'
+import { type Teardown, temporaryDirectory } from '../../support/teardown.ts'
 
 /** Returns an environment in which a Linux program fails to start if it needs libatomic. */
 export function withoutLibatomic(t: Teardown): Record<string, string> {

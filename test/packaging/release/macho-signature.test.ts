@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import t from 'tap'
-import { temporaryDirectory } from '../../support/teardown.js'
+import { temporaryDirectory } from '../../support/teardown.ts'
 
 const { sign } = (await import(resolve('scripts/release/macho-signature.mjs'))) as {
   sign(path: string, identifier: string): void

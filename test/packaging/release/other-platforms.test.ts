@@ -4,12 +4,12 @@ import { basename, resolve } from 'node:path'
 import { gunzipSync } from 'node:zlib'
 import { Kafka, logLevel } from 'kafkajs'
 import t from 'tap'
-import { run } from '../../support/run.js'
-import { temporaryDirectory } from '../../support/teardown.js'
-import { until } from '../../support/until.js'
-import { allAddonsIn, loadedAddons, useAddons } from './addons.js'
-import { releasedFiles } from './built.js'
-import { withoutLibatomic } from './libatomic.js'
+import { run } from '../../support/run.ts'
+import { temporaryDirectory } from '../../support/teardown.ts'
+import { until } from '../../support/until.ts'
+import { allAddonsIn, loadedAddons, useAddons } from './addons.ts'
+import { releasedFiles } from './built.ts'
+import { withoutLibatomic } from './libatomic.ts'
 
 const { LC_SEGMENT_64, loadCommands } = (await import(
   resolve('scripts/release/macho-file.mjs')

@@ -2,9 +2,9 @@ import { createHash } from 'node:crypto'
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t, { type Test } from 'tap'
-import { containing } from '../../support/assert-match.js'
-import { temporaryDirectory } from '../../support/teardown.js'
-import { runWithoutTap } from '../examples/package.js'
+import { containing } from '../../support/assert-match.ts'
+import { temporaryDirectory } from '../../support/teardown.ts'
+import { runWithoutTap } from '../examples/package.ts'
 
 const { version } = JSON.parse(readFileSync('package.json', 'utf8'))
 const { pythonVersion } = await import(`${process.cwd()}/scripts/release/version.mjs`)

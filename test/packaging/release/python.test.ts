@@ -2,11 +2,11 @@ import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync
 import { dirname, join } from 'node:path'
 import { strFromU8, unzipSync } from 'fflate'
 import t from 'tap'
-import { temporaryDirectory } from '../../support/teardown.js'
-import { reportIn, SAMSA_BEHAVIOURS, tryExample } from '../examples/example.js'
-import { mustRun, runWithoutTap } from '../examples/package.js'
-import { junitTests } from '../examples/report.js'
-import { released } from './built.js'
+import { temporaryDirectory } from '../../support/teardown.ts'
+import { reportIn, SAMSA_BEHAVIOURS, tryExample } from '../examples/example.ts'
+import { mustRun, runWithoutTap } from '../examples/package.ts'
+import { junitTests } from '../examples/report.ts'
+import { released } from './built.ts'
 
 const INSTALLING_MS = 300_000
 const DESCRIBE_DISTRIBUTION = `from importlib.metadata import distribution

@@ -3,10 +3,10 @@ import { cpSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node
 import { join } from 'node:path'
 import { build } from 'esbuild'
 import t, { type Test } from 'tap'
-import { snippetsOf } from '../../support/doc-snippets.js'
-import type { RunOptions } from '../../support/run.js'
-import { type Teardown, temporaryDirectory } from '../../support/teardown.js'
-import { installPackages, packedTarball, runWithoutTap } from '../examples/package.js'
+import { snippetsOf } from '../../support/doc-snippets.ts'
+import type { RunOptions } from '../../support/run.ts'
+import { type Teardown, temporaryDirectory } from '../../support/teardown.ts'
+import { installPackages, packedTarball, runWithoutTap } from '../examples/package.ts'
 
 const TOOLS = join(process.env.SAMSA_TEST_RUNTIMES!, 'node_modules')
 const TIMEOUT_MS = 180_000

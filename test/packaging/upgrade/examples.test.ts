@@ -2,12 +2,12 @@
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t, { type Test } from 'tap'
-import { temporaryDirectory } from '../../support/teardown.js'
-import { commandEnvironment, reportIn, surefireReports, tryExample } from '../examples/example.js'
-import { installPackages, mustRun, packedTarball, runWithoutTap } from '../examples/package.js'
-import { goTests, jestTests, junitTests } from '../examples/report.js'
-import { released } from '../release/built.js'
-import { extract, RELEASES } from './releases.js'
+import { temporaryDirectory } from '../../support/teardown.ts'
+import { commandEnvironment, reportIn, surefireReports, tryExample } from '../examples/example.ts'
+import { installPackages, mustRun, packedTarball, runWithoutTap } from '../examples/package.ts'
+import { goTests, jestTests, junitTests } from '../examples/report.ts'
+import { released } from '../release/built.ts'
+import { extract, RELEASES } from './releases.ts'
 
 const timeoutMs = 900_000
 const testsMin = 1

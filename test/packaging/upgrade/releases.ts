@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { join } from 'node:path'
-import { mustRun } from '../examples/package.js'
+import { mustRun } from '../examples/package.ts'
 
 const BUILD_TIMEOUT_MS = 900_000
 

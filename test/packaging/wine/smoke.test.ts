@@ -3,10 +3,10 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { Kafka, logLevel } from 'kafkajs'
 import t, { type Test } from 'tap'
-import { MAIN } from '../../support/samsa-command.js'
-import { temporaryDirectory } from '../../support/teardown.js'
-import { until } from '../../support/until.js'
-import { WindowsNode } from './windows-node.js'
+import { MAIN } from '../../support/samsa-command.ts'
+import { temporaryDirectory } from '../../support/teardown.ts'
+import { until } from '../../support/until.ts'
+import { WindowsNode } from './windows-node.ts'
 
 const PRELOAD = fileURLToPath(new URL('./open-directories.cjs', import.meta.url))
 const SETTINGS = [

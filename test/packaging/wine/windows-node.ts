@@ -2,8 +2,8 @@ import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import fs from 'node:fs'
 import { join } from 'node:path'
-import type { Teardown } from '../../support/teardown.js'
-import { until } from '../../support/until.js'
+import type { Teardown } from '../../support/teardown.ts'
+import { until } from '../../support/until.ts'
 
 /** Contains node.exe and a script that runs Wine with its own prefix; see scripts/test/tools.mjs. */
 const WINE_HOME = process.env.SAMSA_TEST_WINE!

@@ -1,12 +1,15 @@
-import { ModelClient } from './model-client.js'
-import type { SimulationContext } from './simulated-workload.js'
+import { ModelClient } from './model-client.ts'
+import type { SimulationContext } from './simulated-workload.ts'
 
 /** Clients that each repeat one action, with random pauses. */
 export class Actors {
   #busy = 0
   #isStopped = false
+  private readonly context: SimulationContext
 
-  constructor(private readonly context: SimulationContext) {}
+  constructor(context: SimulationContext) {
+    this.context = context
+  }
 
   client(name: string): ModelClient {
     const { cluster, histories, counters } = this.context

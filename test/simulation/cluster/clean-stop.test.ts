@@ -1,10 +1,10 @@
 import t from 'tap'
-import type { BrokerServer } from '../../../src/node/broker-server.js'
-import { ErrorCode } from '../../../src/protocol/errors.js'
-import { buildBatch } from '../../../src/protocol/records/index.js'
-import { ProduceRequest, ProduceResponse } from '../../../src/protocol/schema/produce.js'
-import { Client } from '../../support/cluster/client.js'
-import { SimulatedCluster } from './cluster.js'
+import type { BrokerServer } from '../../../src/node/broker-server.ts'
+import { ErrorCode } from '../../../src/protocol/errors.ts'
+import { buildBatch } from '../../../src/protocol/records/index.ts'
+import { ProduceRequest, ProduceResponse } from '../../../src/protocol/schema/produce.ts'
+import { Client } from '../../support/cluster/client.ts'
+import { SimulatedCluster } from './cluster.ts'
 
 /** Starts a cluster with one partition, which has a record and a replica on every broker. */
 async function startWithRecord(replicas: number, minIsr: number) {

@@ -1,11 +1,11 @@
 import { appendFileSync, writeFileSync } from 'node:fs'
 import t from 'tap'
-import { addCounts, COUNTER_NAMES, canOccur } from './counters.js'
-import { FAULT_KINDS } from './nemesis.js'
-import { FIRST_CAREFUL_SEED } from './operator/careful-simulation.js'
-import { FIRST_OPERATOR_SEED } from './operator/operator-simulation.js'
-import { FIRST_BUSY_SEED, FIRST_FAST_SEED, scenarioOf, type WorkloadName } from './scenario.js'
-import { simulateCluster } from './simulation.js'
+import { addCounts, COUNTER_NAMES, canOccur } from './counters.ts'
+import { FAULT_KINDS } from './nemesis.ts'
+import { FIRST_CAREFUL_SEED } from './operator/careful-simulation.ts'
+import { FIRST_OPERATOR_SEED } from './operator/operator-simulation.ts'
+import { FIRST_BUSY_SEED, FIRST_FAST_SEED, scenarioOf, type WorkloadName } from './scenario.ts'
+import { simulateCluster } from './simulation.ts'
 
 /** The seeds that CI runs. They do not overlap with those of the soak test. */
 const SEEDS = [1_000_008, 1_000_002, 1_000_005, 1_000_017, 1_000_027, 1_000_032, 1_000_040]

@@ -1,16 +1,16 @@
-import type { Network, NetworkAddress } from '../../../src/env/net/network.js'
-import { type Random, seededRandom } from '../../../src/env/random.js'
-import type { DiskPlatform } from '../../../src/env/simulated/simulated-disk.js'
-import type { Clock } from '../../../src/env/time/clock.js'
-import { assertInvariant } from '../../support/broken-invariant.js'
-import type { ClientEnvironment } from '../../support/cluster/client.js'
-import { FAST_FAILOVER_CONFIG, type Roles } from '../../support/cluster/node-config.js'
-import { Variation } from '../../support/variation.js'
-import { VirtualWorld } from '../../support/virtual-world.js'
-import { newCounters } from './counters.js'
-import { IsrEntries } from './isr-entries.js'
-import { DATA_DIRECTORY, LOG_DIRECTORIES, Machine, machineName } from './machine.js'
-import type { Observer } from './observer.js'
+import type { Network, NetworkAddress } from '../../../src/env/net/network.ts'
+import { type Random, seededRandom } from '../../../src/env/random.ts'
+import type { DiskPlatform } from '../../../src/env/simulated/simulated-disk.ts'
+import type { Clock } from '../../../src/env/time/clock.ts'
+import { assertInvariant } from '../../support/broken-invariant.ts'
+import type { ClientEnvironment } from '../../support/cluster/client.ts'
+import { FAST_FAILOVER_CONFIG, type Roles } from '../../support/cluster/node-config.ts'
+import { Variation } from '../../support/variation.ts'
+import { VirtualWorld } from '../../support/virtual-world.ts'
+import { newCounters } from './counters.ts'
+import { IsrEntries } from './isr-entries.ts'
+import { DATA_DIRECTORY, LOG_DIRECTORIES, Machine, machineName } from './machine.ts'
+import type { Observer } from './observer.ts'
 
 const CLIENT_PORT = 9092
 const CONTROLLER_PORT = 9093
@@ -75,8 +75,10 @@ export class SimulatedCluster implements ClientEnvironment {
   readonly random: Random
   readonly machines: readonly Machine[]
   events = 0
+  private readonly options: ClusterOptions
 
-  constructor(private readonly options: ClusterOptions) {
+  constructor(options: ClusterOptions) {
+    this.options = options
     this.random = seededRandom(options.seed)
     this.machines = options.roles.map((roles, index) => {
       const id = index + 1

@@ -1,4 +1,4 @@
-import type { Scenario } from './scenario.js'
+import type { Scenario } from './scenario.ts'
 
 /** The counted events, by the part of a scenario that mainly causes them. */
 const EVENTS = {

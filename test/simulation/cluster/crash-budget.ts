@@ -1,4 +1,4 @@
-import type { Machine } from './machine.js'
+import type { Machine } from './machine.ts'
 
 export type Crash = 'kill' | 'power failure'
 
@@ -13,12 +13,14 @@ export class CrashBudget {
   /** The worst crash of each broker since it was last in sync. */
   readonly #recovering = new Map<Machine, Crash>()
   #reserved: Machine | undefined
+  private readonly isInSync: (machine: Machine) => boolean
+  /** With `flush.messages=1` on every topic, all brokers may lose power at the same time. */
+  private readonly flushesEveryAppend: boolean
 
-  constructor(
-    private readonly isInSync: (machine: Machine) => boolean,
-    /** With `flush.messages=1` on every topic, all brokers may lose power at the same time. */
-    private readonly flushesEveryAppend: boolean,
-  ) {}
+  constructor(isInSync: (machine: Machine) => boolean, flushesEveryAppend: boolean) {
+    this.isInSync = isInSync
+    this.flushesEveryAppend = flushesEveryAppend
+  }
 
   allows(machine: Machine, crash: Crash): boolean {
     if (!machine.hasBroker) return true

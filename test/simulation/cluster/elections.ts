@@ -1,6 +1,6 @@
-import type { Disk } from '../../../src/env/disk/disk.js'
-import { assertInvariant } from '../../support/broken-invariant.js'
-import { DATA_DIRECTORY } from './machine.js'
+import type { Disk } from '../../../src/env/disk/disk.ts'
+import { assertInvariant } from '../../support/broken-invariant.ts'
+import { DATA_DIRECTORY } from './machine.ts'
 
 const PATH = `${DATA_DIRECTORY}/__cluster_metadata-0/quorum-state`
 const NO_NODE = -1
@@ -11,11 +11,12 @@ export class Elections {
   readonly #votes = new Map<string, number>()
   /** The leader of each epoch. */
   readonly #leaders = new Map<number, number>()
+  /** Called when a node has voted for another node. */
+  private readonly onVote: (nodeId: number, candidateId: number) => void
 
-  constructor(
-    /** Called when a node has voted for another node. */
-    private readonly onVote: (nodeId: number, candidateId: number) => void,
-  ) {}
+  constructor(onVote: (nodeId: number, candidateId: number) => void) {
+    this.onVote = onVote
+  }
 
   /** Checks one node. Runs whenever its state file may have changed. */
   check(nodeId: number, disk: Disk): void {

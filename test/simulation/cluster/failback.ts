@@ -1,8 +1,8 @@
-import type { PartitionImage } from '../../../src/metadata/topic.js'
-import { Client } from '../../support/cluster/client.js'
-import { Operator, type TopicPartition } from '../../support/cluster/operator.js'
-import type { SimulatedCluster } from './cluster.js'
-import { machineName } from './machine.js'
+import type { PartitionImage } from '../../../src/metadata/topic.ts'
+import { Client } from '../../support/cluster/client.ts'
+import { Operator, type TopicPartition } from '../../support/cluster/operator.ts'
+import type { SimulatedCluster } from './cluster.ts'
+import { machineName } from './machine.ts'
 
 /** Maximum time in ms for which each leader accepts records. It is too short for the ISR to shrink. */
 const WRITE_MS = 900

@@ -1,9 +1,9 @@
 import t from 'tap'
-import { Client } from '../../support/cluster/client.js'
-import { SimulatedCluster } from './cluster.js'
-import { DATA_DIRECTORY, type Machine } from './machine.js'
-import { Ledger } from './operator/ledger.js'
-import { readLog, recordsIn, replaceLog } from './operator/replica-files.js'
+import { Client } from '../../support/cluster/client.ts'
+import { SimulatedCluster } from './cluster.ts'
+import { DATA_DIRECTORY, type Machine } from './machine.ts'
+import { Ledger } from './operator/ledger.ts'
+import { readLog, recordsIn, replaceLog } from './operator/replica-files.ts'
 
 const ORDERS = `${DATA_DIRECTORY}/orders-0`
 

@@ -1,27 +1,27 @@
-import type { Partition } from '../../../src/broker/partition.js'
-import type { BrokerServices } from '../../../src/broker/services.js'
-import type { MetadataImage } from '../../../src/metadata/image.js'
-import { encodeRecord } from '../../../src/metadata/record.js'
-import { snapshotRecords } from '../../../src/metadata/snapshot-records.js'
-import type { PartitionImage, TopicImage } from '../../../src/metadata/topic.js'
-import type { BrokerServer } from '../../../src/node/broker-server.js'
-import { ControllerServer } from '../../../src/node/controller-server.js'
-import type { LogManager } from '../../../src/storage/directories/log-manager.js'
-import type { Log } from '../../../src/storage/log/log.js'
-import type { PartitionLog } from '../../../src/storage/log/partition-log.js'
-import { assertInvariant } from '../../support/broken-invariant.js'
-import { CommittedLog } from '../../support/cluster/committed-log.js'
-import type { TopicPartition } from '../../support/cluster/operator.js'
-import type { Counters } from './counters.js'
-import { Elections } from './elections.js'
-import { DATA_DIRECTORY, type Machine, type NodeProcess } from './machine.js'
-import { BrokerChecker } from './model/broker-checker.js'
-import { checkConfig } from './model/check-config.js'
-import type { Histories } from './model/histories.js'
-import type { PartitionHistory } from './model/partition-history.js'
-import type { BatchListener, Observer } from './observer.js'
-import { ReplicaReader } from './replica-reader.js'
-import { RECREATED_TOPIC, UNCLEAN_TOPIC } from './topics.js'
+import type { Partition } from '../../../src/broker/partition.ts'
+import type { BrokerServices } from '../../../src/broker/services.ts'
+import type { MetadataImage } from '../../../src/metadata/image.ts'
+import { encodeRecord } from '../../../src/metadata/record.ts'
+import { snapshotRecords } from '../../../src/metadata/snapshot-records.ts'
+import type { PartitionImage, TopicImage } from '../../../src/metadata/topic.ts'
+import type { BrokerServer } from '../../../src/node/broker-server.ts'
+import { ControllerServer } from '../../../src/node/controller-server.ts'
+import type { LogManager } from '../../../src/storage/directories/log-manager.ts'
+import type { Log } from '../../../src/storage/log/log.ts'
+import type { PartitionLog } from '../../../src/storage/log/partition-log.ts'
+import { assertInvariant } from '../../support/broken-invariant.ts'
+import { CommittedLog } from '../../support/cluster/committed-log.ts'
+import type { TopicPartition } from '../../support/cluster/operator.ts'
+import type { Counters } from './counters.ts'
+import { Elections } from './elections.ts'
+import { DATA_DIRECTORY, type Machine, type NodeProcess } from './machine.ts'
+import { BrokerChecker } from './model/broker-checker.ts'
+import { checkConfig } from './model/check-config.ts'
+import type { Histories } from './model/histories.ts'
+import type { PartitionHistory } from './model/partition-history.ts'
+import type { BatchListener, Observer } from './observer.ts'
+import { ReplicaReader } from './replica-reader.ts'
+import { RECREATED_TOPIC, UNCLEAN_TOPIC } from './topics.ts'
 
 const METADATA = '__cluster_metadata-0'
 
@@ -64,14 +64,22 @@ export class Invariants {
   #metadataOffset = -1
   /** From the newest metadata that any node has had. */
   #partitions: readonly KnownPartition[] = []
+  private readonly machines: readonly Machine[]
+  private readonly histories: Histories
+  private readonly counters: Counters
+  private readonly trace: ((line: string) => void) | undefined
 
   constructor(
-    private readonly machines: readonly Machine[],
-    private readonly histories: Histories,
-    private readonly counters: Counters,
+    machines: readonly Machine[],
+    histories: Histories,
+    counters: Counters,
     observer: Observer,
-    private readonly trace: ((line: string) => void) | undefined,
+    trace: ((line: string) => void) | undefined,
   ) {
+    this.machines = machines
+    this.histories = histories
+    this.counters = counters
+    this.trace = trace
     this.#brokers = new Map(
       machines.map((machine) => {
         const onAppended: BatchListener = (batch, history) =>

@@ -1,14 +1,17 @@
-import type { Partition } from '../../../src/broker/partition.js'
-import type { BrokerServices } from '../../../src/broker/services.js'
-import type { Log } from '../../../src/storage/log/log.js'
-import { assertInvariant } from '../../support/broken-invariant.js'
-import type { Machine } from './machine.js'
+import type { Partition } from '../../../src/broker/partition.ts'
+import type { BrokerServices } from '../../../src/broker/services.ts'
+import type { Log } from '../../../src/storage/log/log.ts'
+import { assertInvariant } from '../../support/broken-invariant.ts'
+import type { Machine } from './machine.ts'
 
 /** Checks each follower in the event in which its leader proposes it for the ISR. */
 export class IsrEntries {
   readonly #lastIsrs = new WeakMap<Partition, readonly number[]>()
+  private readonly machines: readonly Machine[]
 
-  constructor(private readonly machines: readonly Machine[]) {}
+  constructor(machines: readonly Machine[]) {
+    this.machines = machines
+  }
 
   check(): void {
     for (const { broker } of this.machines) {

@@ -1,25 +1,25 @@
-import type { BrokerServices } from '../../../src/broker/services.js'
-import type { Disk } from '../../../src/env/disk/disk.js'
-import type { Logger } from '../../../src/env/logger.js'
-import type { MemoryNetwork } from '../../../src/env/net/memory-network.js'
-import { NetworkError } from '../../../src/env/net/network.js'
-import { type Random, seededRandom } from '../../../src/env/random.js'
-import { type DiskPlatform, SimulatedDisk } from '../../../src/env/simulated/simulated-disk.js'
-import { inlineExecutor } from '../../../src/env/threads/executor.js'
-import type { VirtualClock } from '../../../src/env/time/virtual-clock.js'
-import type { MetadataLoader } from '../../../src/metadata/loader.js'
-import { BrokerServer } from '../../../src/node/broker-server.js'
-import { ControllerServer } from '../../../src/node/controller-server.js'
-import { ErrorCode, KafkaError } from '../../../src/protocol/errors.js'
-import type { TopicPartition } from '../../../src/protocol/topic-partition.js'
-import type { LogManager } from '../../../src/storage/directories/log-manager.js'
-import type { Roles } from '../../support/cluster/node-config.js'
-import { ProcessClock, type Skew } from '../../support/process-clock.js'
-import type { Counters } from './counters.js'
-import { type DiskFault, failingDisk, INJECTED_ERROR } from './disks/failing-disk.js'
-import type { Observer } from './observer.js'
-import { slowDownReads } from './slow-reads.js'
-import { UNCLEAN_TOPIC } from './topics.js'
+import type { BrokerServices } from '../../../src/broker/services.ts'
+import type { Disk } from '../../../src/env/disk/disk.ts'
+import type { Logger } from '../../../src/env/logger.ts'
+import type { MemoryNetwork } from '../../../src/env/net/memory-network.ts'
+import { NetworkError } from '../../../src/env/net/network.ts'
+import { type Random, seededRandom } from '../../../src/env/random.ts'
+import { type DiskPlatform, SimulatedDisk } from '../../../src/env/simulated/simulated-disk.ts'
+import { inlineExecutor } from '../../../src/env/threads/executor.ts'
+import type { VirtualClock } from '../../../src/env/time/virtual-clock.ts'
+import type { MetadataLoader } from '../../../src/metadata/loader.ts'
+import { BrokerServer } from '../../../src/node/broker-server.ts'
+import { ControllerServer } from '../../../src/node/controller-server.ts'
+import { ErrorCode, KafkaError } from '../../../src/protocol/errors.ts'
+import type { TopicPartition } from '../../../src/protocol/topic-partition.ts'
+import type { LogManager } from '../../../src/storage/directories/log-manager.ts'
+import type { Roles } from '../../support/cluster/node-config.ts'
+import { ProcessClock, type Skew } from '../../support/process-clock.ts'
+import type { Counters } from './counters.ts'
+import { type DiskFault, failingDisk, INJECTED_ERROR } from './disks/failing-disk.ts'
+import type { Observer } from './observer.ts'
+import { slowDownReads } from './slow-reads.ts'
+import { UNCLEAN_TOPIC } from './topics.ts'
 
 export const CLUSTER_ID = 'c2Ftc2EtdGVzdC1jbHVzdA'
 /** The directory of the metadata log, and of all other logs on a node with one directory. */
@@ -114,8 +114,10 @@ export class Machine {
   #wallOffsetMs = 0
   #hasReplacedDisk = false
   #process: NodeProcess | undefined
+  private readonly options: MachineOptions
 
-  constructor(private readonly options: MachineOptions) {
+  constructor(options: MachineOptions) {
+    this.options = options
     this.id = options.id
     this.name = machineName(options.id)
     this.disk = new SimulatedDisk(this.#newRandom(), options.platform)

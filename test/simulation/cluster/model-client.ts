@@ -1,12 +1,12 @@
-import { ErrorCode, errorName } from '../../../src/protocol/errors.js'
+import { ErrorCode, errorName } from '../../../src/protocol/errors.ts'
 import {
   IncrementalAlterConfigsRequest,
   IncrementalAlterConfigsResponse,
-} from '../../../src/protocol/schema/incremental-alter-configs.js'
-import { Client, type ClientEnvironment, isRetriable } from '../../support/cluster/client.js'
-import type { Counters } from './counters.js'
-import type { Histories } from './model/histories.js'
-import type { PartitionHistory } from './model/partition-history.js'
+} from '../../../src/protocol/schema/incremental-alter-configs.ts'
+import { Client, type ClientEnvironment, isRetriable } from '../../support/cluster/client.ts'
+import type { Counters } from './counters.ts'
+import type { Histories } from './model/histories.ts'
+import type { PartitionHistory } from './model/partition-history.ts'
 
 const SET = 0
 
@@ -19,13 +19,18 @@ export interface Target {
 
 /** A client that compares its results with the partition histories. */
 export class ModelClient extends Client {
+  private readonly histories: Histories
+  readonly counters: Counters
+
   constructor(
     environment: ClientEnvironment,
     name: string,
-    private readonly histories: Histories,
-    readonly counters: Counters,
+    histories: Histories,
+    counters: Counters,
   ) {
     super(environment, name)
+    this.histories = histories
+    this.counters = counters
   }
 
   /** Sets dynamic configs, retrying until that succeeds. */

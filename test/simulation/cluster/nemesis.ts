@@ -1,12 +1,12 @@
-import type { Random } from '../../../src/env/random.js'
-import { NO_LEADER } from '../../../src/metadata/topic.js'
-import { isControl } from '../../../src/protocol/records/index.js'
-import type { SimulatedCluster } from './cluster.js'
-import type { Crash, CrashBudget } from './crash-budget.js'
-import { failBack } from './failback.js'
-import type { Invariants } from './invariants.js'
-import type { Machine } from './machine.js'
-import type { Observer } from './observer.js'
+import type { Random } from '../../../src/env/random.ts'
+import { NO_LEADER } from '../../../src/metadata/topic.ts'
+import { isControl } from '../../../src/protocol/records/index.ts'
+import type { SimulatedCluster } from './cluster.ts'
+import type { Crash, CrashBudget } from './crash-budget.ts'
+import { failBack } from './failback.ts'
+import type { Invariants } from './invariants.ts'
+import type { Machine } from './machine.ts'
+import type { Observer } from './observer.ts'
 
 /** The possible mean intervals in ms of each kind of fault. A run picks one; NEVER disables the fault. */
 const NEVER = Number.POSITIVE_INFINITY
@@ -78,12 +78,14 @@ export class Nemesis {
   #isRolling = false
   #failback: Promise<void> | undefined
   #hasEnded = false
+  private readonly cluster: SimulatedCluster
+  private readonly invariants: Invariants
+  private readonly budget: CrashBudget
 
-  constructor(
-    private readonly cluster: SimulatedCluster,
-    private readonly invariants: Invariants,
-    private readonly budget: CrashBudget,
-  ) {
+  constructor(cluster: SimulatedCluster, invariants: Invariants, budget: CrashBudget) {
+    this.cluster = cluster
+    this.invariants = invariants
+    this.budget = budget
     this.#random = cluster.fork()
   }
 

@@ -1,9 +1,9 @@
-import type { BrokerServices } from '../../../src/broker/services.js'
-import { type Peer, PooledResponse } from '../../../src/network/handler.js'
-import type { Exchange, RequestInterceptor } from '../../../src/network/interceptor.js'
-import type { Message } from '../../../src/protocol/codec/index.js'
-import { getOrCreate } from './model/get-or-create.js'
-import type { PartitionHistory } from './model/partition-history.js'
+import type { BrokerServices } from '../../../src/broker/services.ts'
+import { type Peer, PooledResponse } from '../../../src/network/handler.ts'
+import type { Exchange, RequestInterceptor } from '../../../src/network/interceptor.ts'
+import type { Message } from '../../../src/protocol/codec/index.ts'
+import { getOrCreate } from './model/get-or-create.ts'
+import type { PartitionHistory } from './model/partition-history.ts'
 
 /** Receives a batch of a partition. */
 export type BatchListener = (batch: Buffer, history: PartitionHistory) => void

@@ -1,17 +1,19 @@
-import { OFFSETS_TOPIC } from '../../../src/coordinator/group/offsets-topic.js'
-import { isControl } from '../../../src/protocol/records/index.js'
-import { COPIER_GROUP, Workload } from '../../support/cluster/workload.js'
-import { Actors } from './actors.js'
-import { offsetFetcher } from './groups/offset-fetcher.js'
-import { outcomeOf } from './model/batch.js'
-import type { SimulatedWorkload, SimulationContext } from './simulated-workload.js'
+import { OFFSETS_TOPIC } from '../../../src/coordinator/group/offsets-topic.ts'
+import { isControl } from '../../../src/protocol/records/index.ts'
+import { COPIER_GROUP, Workload } from '../../support/cluster/workload.ts'
+import { Actors } from './actors.ts'
+import { offsetFetcher } from './groups/offset-fetcher.ts'
+import { outcomeOf } from './model/batch.ts'
+import type { SimulatedWorkload, SimulationContext } from './simulated-workload.ts'
 
 /** Runs the exactly-once consume-transform-produce {@link Workload} in a simulation. */
 export class PipelineWorkload implements SimulatedWorkload {
   readonly #workload: Workload
   readonly #actors: Actors
+  private readonly context: SimulationContext
 
-  constructor(private readonly context: SimulationContext) {
+  constructor(context: SimulationContext) {
+    this.context = context
     const { cluster, observer, scenario } = context
     const { groupProtocol } = scenario
     this.#workload = new Workload(cluster, {

@@ -1,5 +1,5 @@
-import type { Disk } from '../../../src/env/disk/disk.js'
-import { batchSize, HEADER_SIZE, nextOffset } from '../../../src/protocol/records/index.js'
+import type { Disk } from '../../../src/env/disk/disk.ts'
+import { batchSize, HEADER_SIZE, nextOffset } from '../../../src/protocol/records/index.ts'
 
 const SEGMENT_SUFFIX = '.log'
 const SNAPSHOT_SUFFIX = '.checkpoint'
@@ -9,13 +9,16 @@ export class ReplicaReader {
   #nextOffset = 0
   #segment = ''
   #position = 0
+  private readonly disk: Disk
+  private readonly directory: string
+  /** The partition name, such as `orders-0`. */
+  readonly name: string
 
-  constructor(
-    private readonly disk: Disk,
-    private readonly directory: string,
-    /** The partition name, such as `orders-0`. */
-    readonly name: string,
-  ) {}
+  constructor(disk: Disk, directory: string, name: string) {
+    this.disk = disk
+    this.directory = directory
+    this.name = name
+  }
 
   get nextOffset(): number {
     return this.#nextOffset

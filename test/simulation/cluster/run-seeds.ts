@@ -2,7 +2,7 @@
 // Simulates a range of seeds in one process, and continues after failures and hangs.
 import { once } from 'node:events'
 import { parentPort, Worker } from 'node:worker_threads'
-import { addCounts } from './counters.js'
+import { addCounts } from './counters.ts'
 
 /** The time limit for one seed. A worker thread can be stopped even in an endless loop. */
 const TIMEOUT_MS = Number(process.env.SOAK_SEED_TIMEOUT_MS ?? 180_000)
@@ -38,7 +38,7 @@ async function runSeeds(): Promise<void> {
 
 if (parentPort === null) await runSeeds()
 else {
-  const { simulateCluster } = await import('./simulation.js')
+  const { simulateCluster } = await import('./simulation.ts')
   // A rejection reaches the main thread as the worker's `error` event.
   parentPort.on('message', async (seed: number) => {
     const { faults, counters } = await simulateCluster(seed)

@@ -1,9 +1,9 @@
-import { seededRandom } from '../../../src/env/random.js'
-import type { DiskPlatform } from '../../../src/env/simulated/simulated-disk.js'
-import { profileProperties } from '../../../src/tools/embedded/options/profiles.js'
-import type { GroupProtocol } from '../../support/cluster/group-member.js'
-import type { Roles } from '../../support/cluster/node-config.js'
-import { SNAPSHOTS } from './cluster.js'
+import { seededRandom } from '../../../src/env/random.ts'
+import type { DiskPlatform } from '../../../src/env/simulated/simulated-disk.ts'
+import { profileProperties } from '../../../src/tools/embedded/options/profiles.ts'
+import type { GroupProtocol } from '../../support/cluster/group-member.ts'
+import type { Roles } from '../../support/cluster/node-config.ts'
+import { SNAPSHOTS } from './cluster.ts'
 
 const COMBINED = 'broker,controller'
 const TOPOLOGIES: readonly (readonly Roles[])[] = [

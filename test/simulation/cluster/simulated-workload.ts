@@ -1,8 +1,8 @@
-import type { SimulatedCluster } from './cluster.js'
-import type { Counters } from './counters.js'
-import type { Histories } from './model/histories.js'
-import type { Observer } from './observer.js'
-import type { Scenario } from './scenario.js'
+import type { SimulatedCluster } from './cluster.ts'
+import type { Counters } from './counters.ts'
+import type { Histories } from './model/histories.ts'
+import type { Observer } from './observer.ts'
+import type { Scenario } from './scenario.ts'
 
 /** The parts of a simulation that workloads and models use. */
 export interface SimulationContext {

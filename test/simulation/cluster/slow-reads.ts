@@ -1,5 +1,5 @@
-import type { Disk } from '../../../src/env/disk/disk.js'
-import type { Clock } from '../../../src/env/time/clock.js'
+import type { Disk } from '../../../src/env/disk/disk.ts'
+import type { Clock } from '../../../src/env/time/clock.ts'
 
 /** Delays uncached reads but not writes, so that retention, compaction and truncation overtake them. */
 export function slowDownReads(disk: Disk, clock: Clock, delayMs: () => number): void {

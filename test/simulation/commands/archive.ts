@@ -1,11 +1,11 @@
 // Archives a topic with late events: each day, an export and then a trim.
 
-import { assertInvariant } from '../../support/broken-invariant.js'
-import type { CommandCluster } from './cluster.js'
-import { samsa } from './command-process.js'
-import { EXACT } from './disturbed-run.js'
-import { idOf, ModelTopic, type Outcome, type WrittenRecord } from './model-topic.js'
-import { firstRecordsAt, OMISSION_WARNING, OPEN_END_NOTICE, olderInRange } from './selection.js'
+import { assertInvariant } from '../../support/broken-invariant.ts'
+import type { CommandCluster } from './cluster.ts'
+import { samsa } from './command-process.ts'
+import { EXACT } from './disturbed-run.ts'
+import { idOf, ModelTopic, type Outcome, type WrittenRecord } from './model-topic.ts'
+import { firstRecordsAt, OMISSION_WARNING, OPEN_END_NOTICE, olderInRange } from './selection.ts'
 
 const ARCHIVED = 'every record is in an export, in the topic, or reported'
 const DAY_MS = 86_400_000
@@ -32,12 +32,14 @@ class Archive {
   /** The end time of the last export, and the partitions that have no record at or after it yet. */
   #openEnds = { timeMs: 0, partitions: new Set<number>() }
   readonly #firstDayMs: number
+  private readonly cluster: CommandCluster
+  private readonly topic: ModelTopic
+  private readonly selection: ArchiveSelection
 
-  constructor(
-    private readonly cluster: CommandCluster,
-    private readonly topic: ModelTopic,
-    private readonly selection: ArchiveSelection,
-  ) {
+  constructor(cluster: CommandCluster, topic: ModelTopic, selection: ArchiveSelection) {
+    this.cluster = cluster
+    this.topic = topic
+    this.selection = selection
     this.#firstDayMs = cluster.world.clock.startMs - 30 * DAY_MS
   }
 

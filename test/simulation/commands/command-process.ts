@@ -1,18 +1,18 @@
-import type { Network, NetworkSocket } from '../../../src/env/net/network.js'
-import type { CommandHost } from '../../../src/tools/cli/context/command.js'
-import { type ClientInvocation, parseCommandLine } from '../../../src/tools/cli/program.js'
-import { runToExit } from '../../../src/tools/cli/run.js'
-import { OutputError } from '../../../src/tools/cli/terminal/output-error.js'
-import { compileGenerator } from '../../../src/tools/record-io/generate/generator.js'
-import { ProcessClock } from '../../support/process-clock.js'
-import { BOOTSTRAP, type CommandCluster } from './cluster.js'
+import type { Network, NetworkSocket } from '../../../src/env/net/network.ts'
+import type { CommandHost } from '../../../src/tools/cli/context/command.ts'
+import { type ClientInvocation, parseCommandLine } from '../../../src/tools/cli/program.ts'
+import { runToExit } from '../../../src/tools/cli/run.ts'
+import { OutputError } from '../../../src/tools/cli/terminal/output-error.ts'
+import { compileGenerator } from '../../../src/tools/record-io/generate/generator.ts'
+import { ProcessClock } from '../../support/process-clock.ts'
+import { BOOTSTRAP, type CommandCluster } from './cluster.ts'
 // Loading a module takes real time, during which virtual time would pass.
-import '../../../src/tools/cli/commands/records/export-topic.js'
-import '../../../src/tools/cli/commands/records/generate-records.js'
-import '../../../src/tools/cli/commands/records/group-consumer.js'
-import '../../../src/tools/cli/commands/records/import-file.js'
-import '../../../src/tools/cli/commands/records/record-producer.js'
-import '../../../src/tools/cli/commands/records/resend-records.js'
+import '../../../src/tools/cli/commands/records/export-topic.ts'
+import '../../../src/tools/cli/commands/records/generate-records.ts'
+import '../../../src/tools/cli/commands/records/group-consumer.ts'
+import '../../../src/tools/cli/commands/records/import-file.ts'
+import '../../../src/tools/cli/commands/records/record-producer.ts'
+import '../../../src/tools/cli/commands/records/resend-records.ts'
 
 export const COMMAND_MACHINE = 'command'
 export const INTERRUPTED = 130
@@ -41,13 +41,16 @@ export class CommandProcess {
   readonly #signalListeners: ((exitCode: number) => void)[] = []
   readonly #sockets: NetworkSocket[] = []
   #onExit = (): void => {}
+  private readonly cluster: CommandCluster
+  readonly args: readonly string[]
+  private readonly sink: Sink
+  private readonly stdin
 
-  constructor(
-    private readonly cluster: CommandCluster,
-    readonly args: readonly string[],
-    private readonly sink: Sink = {},
-    private readonly stdin = '',
-  ) {
+  constructor(cluster: CommandCluster, args: readonly string[], sink: Sink = {}, stdin = '') {
+    this.cluster = cluster
+    this.args = args
+    this.sink = sink
+    this.stdin = stdin
     cluster.note(`samsa ${args.join(' ')}`)
     this.#clock = new ProcessClock(cluster.world.clock)
     this.exited = new Promise((resolve, reject) => {

@@ -1,17 +1,17 @@
 // The disturbances of a cluster, of a topic's records and of a command's output.
 
-import { CLOSE_CONNECTION, releaseResponse } from '../../../src/network/handler.js'
-import type { Exchange } from '../../../src/network/interceptor.js'
-import { ErrorCode, type ErrorName, KafkaError } from '../../../src/protocol/errors.js'
+import { CLOSE_CONNECTION, releaseResponse } from '../../../src/network/handler.ts'
+import type { Exchange } from '../../../src/network/interceptor.ts'
+import { ErrorCode, type ErrorName, KafkaError } from '../../../src/protocol/errors.ts'
 import {
   AlterClientQuotasRequest,
   AlterClientQuotasResponse,
-} from '../../../src/protocol/schema/alter-client-quotas.js'
-import { aclCode } from '../../../src/security/acl/acl-codes.js'
-import { createAcls } from '../../../src/tools/admin/access.js'
-import { BROKER_IDS, COMMAND_PRINCIPAL, type CommandCluster } from './cluster.js'
-import { COMMAND_MACHINE } from './command-process.js'
-import type { Disturbance, DisturbedRun } from './disturbed-run.js'
+} from '../../../src/protocol/schema/alter-client-quotas.ts'
+import { aclCode } from '../../../src/security/acl/acl-codes.ts'
+import { createAcls } from '../../../src/tools/admin/access.ts'
+import { BROKER_IDS, COMMAND_PRINCIPAL, type CommandCluster } from './cluster.ts'
+import { COMMAND_MACHINE } from './command-process.ts'
+import type { Disturbance, DisturbedRun } from './disturbed-run.ts'
 
 const LEADER_ERRORS: readonly ErrorName[] = [
   'NOT_LEADER_OR_FOLLOWER',

@@ -1,8 +1,8 @@
-import type { FetchRequest } from '../../../src/protocol/schema/fetch.js'
-import { assertInvariant } from '../../support/broken-invariant.js'
-import type { CommandCluster, RequestHook } from './cluster.js'
-import { CommandProcess, type Sink } from './command-process.js'
-import type { ModelTopic } from './model-topic.js'
+import type { FetchRequest } from '../../../src/protocol/schema/fetch.ts'
+import { assertInvariant } from '../../support/broken-invariant.ts'
+import type { CommandCluster, RequestHook } from './cluster.ts'
+import { CommandProcess, type Sink } from './command-process.ts'
+import type { ModelTopic } from './model-topic.ts'
 
 export const EXACT = 'exit code 0 without a warning means exact'
 export const REPORTED = 'a failure is reported, and its advice gives the exact result'
@@ -31,13 +31,15 @@ export class DisturbedRun {
   readonly #triggers: RequestHook[] = []
   readonly #actions: Promise<void>[] = []
   #end = (): void => {}
+  readonly cluster: CommandCluster
+  readonly topic: ModelTopic
+  /** Whether the command must fail if a selected record is missing. */
+  readonly requiresWhole
 
-  constructor(
-    readonly cluster: CommandCluster,
-    readonly topic: ModelTopic,
-    /** Whether the command must fail if a selected record is missing. */
-    readonly requiresWhole = false,
-  ) {
+  constructor(cluster: CommandCluster, topic: ModelTopic, requiresWhole = false) {
+    this.cluster = cluster
+    this.topic = topic
+    this.requiresWhole = requiresWhole
     this.ended = new Promise((resolve) => {
       this.#end = resolve
     })

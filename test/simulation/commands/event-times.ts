@@ -1,6 +1,6 @@
 // Generates the timestamps that producers set. Transaction markers always have the broker's time.
 
-import type { CommandCluster } from './cluster.js'
+import type { CommandCluster } from './cluster.ts'
 
 const DAY_MS = 86_400_000
 const NO_TIMESTAMP = -1

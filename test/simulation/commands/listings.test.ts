@@ -1,15 +1,15 @@
 // Invariant: a listing is complete, or a warning says what is missing. A lost quorum is named, and never suspected.
 import t from 'tap'
-import { OFFSETS_TOPIC } from '../../../src/coordinator/group/offsets-topic.js'
-import { partitionForKey } from '../../../src/coordinator/partition-for-key.js'
-import { TRANSACTION_STATE_TOPIC } from '../../../src/coordinator/transaction/transaction-config.js'
-import { ErrorCode, type ErrorName } from '../../../src/protocol/errors.js'
-import { listFromCoordinators } from '../../../src/tools/admin/inspect/coordinators.js'
-import { waitForMarkers } from '../../../src/tools/admin/inspect/transactions.js'
-import { assertMatch } from '../../support/assert-match.js'
-import { CommandCluster, type RequestHook } from './cluster.js'
-import { samsa } from './command-process.js'
-import { refuse } from './disturbances.js'
+import { OFFSETS_TOPIC } from '../../../src/coordinator/group/offsets-topic.ts'
+import { partitionForKey } from '../../../src/coordinator/partition-for-key.ts'
+import { TRANSACTION_STATE_TOPIC } from '../../../src/coordinator/transaction/transaction-config.ts'
+import { ErrorCode, type ErrorName } from '../../../src/protocol/errors.ts'
+import { listFromCoordinators } from '../../../src/tools/admin/inspect/coordinators.ts'
+import { waitForMarkers } from '../../../src/tools/admin/inspect/transactions.ts'
+import { assertMatch } from '../../support/assert-match.ts'
+import { CommandCluster, type RequestHook } from './cluster.ts'
+import { samsa } from './command-process.ts'
+import { refuse } from './disturbances.ts'
 
 const CONTROLLER_ID = 9
 const NAMES = ['a', 'b', 'c', 'd', 'e', 'f']

@@ -1,18 +1,18 @@
-import { requireNone } from '../../../src/protocol/errors.js'
+import { requireNone } from '../../../src/protocol/errors.ts'
 import {
   batchesOf,
   buildBatch,
   isControl,
   lastOffset,
   recordsOf,
-} from '../../../src/protocol/records/index.js'
-import { FetchRequest, FetchResponse } from '../../../src/protocol/schema/fetch.js'
-import { EARLIEST, LATEST, listOffsets } from '../../../src/tools/cluster-client/list-offsets.js'
-import { sendBatches } from '../../../src/tools/cluster-client/produce.js'
-import { TransactionalProducer } from '../../../src/tools/labs/client/transactional-producer.js'
-import { IdempotentProducer } from '../../../src/tools/record-io/write/idempotent-producer.js'
-import type { CommandCluster } from './cluster.js'
-import { EVENT_TIMES, type EventTimes } from './event-times.js'
+} from '../../../src/protocol/records/index.ts'
+import { FetchRequest, FetchResponse } from '../../../src/protocol/schema/fetch.ts'
+import { EARLIEST, LATEST, listOffsets } from '../../../src/tools/cluster-client/list-offsets.ts'
+import { sendBatches } from '../../../src/tools/cluster-client/produce.ts'
+import { TransactionalProducer } from '../../../src/tools/labs/client/transactional-producer.ts'
+import { IdempotentProducer } from '../../../src/tools/record-io/write/idempotent-producer.ts'
+import type { CommandCluster } from './cluster.ts'
+import { EVENT_TIMES, type EventTimes } from './event-times.ts'
 
 export interface LoggedRecord {
   readonly partition: number
@@ -49,12 +49,15 @@ export class ModelTopic {
   readonly written: WrittenRecord[] = []
   generation = 0
   #count = 0
+  private readonly cluster: CommandCluster
+  readonly name: string
+  readonly shape: TopicShape
 
-  constructor(
-    private readonly cluster: CommandCluster,
-    readonly name: string,
-    readonly shape: TopicShape,
-  ) {}
+  constructor(cluster: CommandCluster, name: string, shape: TopicShape) {
+    this.cluster = cluster
+    this.name = name
+    this.shape = shape
+  }
 
   get indexes(): number[] {
     return Array.from({ length: this.shape.partitions }, (_, index) => index)

@@ -1,12 +1,12 @@
 // Runs `generate`, or an import with a pace, a loop or a limit, and checks its records, their times and its report.
 
-import { assertInvariant } from '../../support/broken-invariant.js'
-import type { CommandCluster } from './cluster.js'
-import { type CommandProcess, INTERRUPTED, samsa } from './command-process.js'
-import { HARMLESS, OUTAGES, WRITE_FAULTS } from './disturbances.js'
-import { DisturbedRun, EXACT, REPORTED } from './disturbed-run.js'
-import { type LoggedRecord, ModelTopic, randomShape } from './model-topic.js'
-import { adviceOf } from './writes.js'
+import { assertInvariant } from '../../support/broken-invariant.ts'
+import type { CommandCluster } from './cluster.ts'
+import { type CommandProcess, INTERRUPTED, samsa } from './command-process.ts'
+import { HARMLESS, OUTAGES, WRITE_FAULTS } from './disturbances.ts'
+import { DisturbedRun, EXACT, REPORTED } from './disturbed-run.ts'
+import { type LoggedRecord, ModelTopic, randomShape } from './model-topic.ts'
+import { adviceOf } from './writes.ts'
 
 const PACED = 'a record leaves when it is due, and has its new time'
 /** The time in ms by which a record of an undisturbed run may be late. */

@@ -1,9 +1,9 @@
 // Invariant: a command with several changes validates them first, and a failure reports the state of each.
 import t from 'tap'
-import type { ErrorName } from '../../../src/protocol/errors.js'
-import { BROKER_IDS, CommandCluster } from './cluster.js'
-import { samsa } from './command-process.js'
-import { refuse } from './disturbances.js'
+import type { ErrorName } from '../../../src/protocol/errors.ts'
+import { BROKER_IDS, CommandCluster } from './cluster.ts'
+import { samsa } from './command-process.ts'
+import { refuse } from './disturbances.ts'
 
 const ROWS = '1\n2\n3\n'
 

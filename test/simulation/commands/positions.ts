@@ -1,13 +1,13 @@
 // Runs `groups reset` or `topics trim` with a time, and compares the new offsets with the topic.
 
-import { assertInvariant } from '../../support/broken-invariant.js'
-import type { CommandCluster } from './cluster.js'
-import { samsa } from './command-process.js'
-import { HARMLESS, OUTAGES } from './disturbances.js'
-import { DisturbedRun, EXACT } from './disturbed-run.js'
-import { idOf } from './model-topic.js'
-import { createSource } from './reads.js'
-import { firstRecordsAt, randomTime, timeArgument } from './selection.js'
+import { assertInvariant } from '../../support/broken-invariant.ts'
+import type { CommandCluster } from './cluster.ts'
+import { samsa } from './command-process.ts'
+import { HARMLESS, OUTAGES } from './disturbances.ts'
+import { DisturbedRun, EXACT } from './disturbed-run.ts'
+import { idOf } from './model-topic.ts'
+import { createSource } from './reads.ts'
+import { firstRecordsAt, randomTime, timeArgument } from './selection.ts'
 
 const SAFE_TRIM = 'a trim never deletes a record that is newer than its time'
 

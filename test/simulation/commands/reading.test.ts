@@ -1,12 +1,12 @@
 // Cases of the reading commands that the generated runs do not include. All times are virtual.
 import t from 'tap'
-import { PooledResponse } from '../../../src/network/handler.js'
-import { writeMessageSet } from '../../../src/protocol/records/legacy/message-set.js'
-import type { FetchRequest, FetchResponse } from '../../../src/protocol/schema/fetch.js'
-import { BROKER_IDS, CommandCluster } from './cluster.js'
-import { COMMAND_MACHINE, CommandProcess, samsa } from './command-process.js'
-import { refuse, setQuota } from './disturbances.js'
-import { idOf, ModelTopic, type TopicShape } from './model-topic.js'
+import { PooledResponse } from '../../../src/network/handler.ts'
+import { writeMessageSet } from '../../../src/protocol/records/legacy/message-set.ts'
+import type { FetchRequest, FetchResponse } from '../../../src/protocol/schema/fetch.ts'
+import { BROKER_IDS, CommandCluster } from './cluster.ts'
+import { COMMAND_MACHINE, CommandProcess, samsa } from './command-process.ts'
+import { refuse, setQuota } from './disturbances.ts'
+import { idOf, ModelTopic, type TopicShape } from './model-topic.ts'
 
 type Fetched = FetchResponse['responses'][number]['partitions'][number]
 

@@ -1,19 +1,19 @@
 // Runs `export`, `records` or `consume`, and compares the output with the topic.
 
-import { assertInvariant } from '../../support/broken-invariant.js'
-import type { CommandCluster } from './cluster.js'
-import { type CommandProcess, INTERRUPTED, samsa } from './command-process.js'
-import { HARMLESS, OUTAGES, READ_FAULTS, TOPIC_CHANGES } from './disturbances.js'
-import { DisturbedRun, EXACT, REPORTED, RESILIENT } from './disturbed-run.js'
-import { EVENT_TIMES, type EventTimes } from './event-times.js'
-import { idOf, ModelTopic, type Outcome, randomShape, type WrittenRecord } from './model-topic.js'
+import { assertInvariant } from '../../support/broken-invariant.ts'
+import type { CommandCluster } from './cluster.ts'
+import { type CommandProcess, INTERRUPTED, samsa } from './command-process.ts'
+import { HARMLESS, OUTAGES, READ_FAULTS, TOPIC_CHANGES } from './disturbances.ts'
+import { DisturbedRun, EXACT, REPORTED, RESILIENT } from './disturbed-run.ts'
+import { EVENT_TIMES, type EventTimes } from './event-times.ts'
+import { idOf, ModelTopic, type Outcome, randomShape, type WrittenRecord } from './model-topic.ts'
 import {
   OMISSION_WARNING,
   OPEN_END_NOTICE,
   type OptionName,
   randomSelection,
   type Selection,
-} from './selection.js'
+} from './selection.ts'
 import {
   advisedArguments,
   type Completeness,
@@ -22,7 +22,7 @@ import {
   flagsOf,
   isIncomplete,
   openTransaction,
-} from './whole-selection.js'
+} from './whole-selection.ts'
 
 /** The time in which a command must catch up, even with a quota and a slow pipe. */
 const CATCH_UP_MS = 400_000
@@ -165,12 +165,14 @@ class ReadCheck {
   #retained = new Set<string>()
   /** The number of records that were written before the command. */
   readonly #initialCount: number
+  private readonly run: DisturbedRun
+  private readonly command: ReadCommand
+  private readonly selection: Selection
 
-  constructor(
-    private readonly run: DisturbedRun,
-    private readonly command: ReadCommand,
-    private readonly selection: Selection,
-  ) {
+  constructor(run: DisturbedRun, command: ReadCommand, selection: Selection) {
+    this.run = run
+    this.command = command
+    this.selection = selection
     this.#initialCount = run.topic.written.length
   }
 

@@ -1,10 +1,10 @@
 // Invariant: retriable errors in response to any request change neither the result nor the exit code of a command.
 import t from 'tap'
-import type { Exchange } from '../../../src/network/interceptor.js'
-import { ErrorCode, type ErrorName, isRetriableCode } from '../../../src/protocol/errors.js'
-import { CommandCluster, type RequestHook } from './cluster.js'
-import { samsa } from './command-process.js'
-import { refuse } from './disturbances.js'
+import type { Exchange } from '../../../src/network/interceptor.ts'
+import { ErrorCode, type ErrorName, isRetriableCode } from '../../../src/protocol/errors.ts'
+import { CommandCluster, type RequestHook } from './cluster.ts'
+import { samsa } from './command-process.ts'
+import { refuse } from './disturbances.ts'
 
 const ROWS = '{"id":1}\n{"id":2}\n'
 const RETRIABLE = (Object.keys(ErrorCode) as ErrorName[]).filter((name) =>

@@ -1,18 +1,18 @@
 // Cases with many partitions that the generated runs do not include.
 import t from 'tap'
-import { DEFAULT_MAX_IN_FLIGHT } from '../../../src/client/socket-transport.js'
-import { PooledResponse } from '../../../src/network/handler.js'
-import { ErrorCode } from '../../../src/protocol/errors.js'
-import type { FetchRequest, FetchResponse } from '../../../src/protocol/schema/fetch.js'
+import { DEFAULT_MAX_IN_FLIGHT } from '../../../src/client/socket-transport.ts'
+import { PooledResponse } from '../../../src/network/handler.ts'
+import { ErrorCode } from '../../../src/protocol/errors.ts'
+import type { FetchRequest, FetchResponse } from '../../../src/protocol/schema/fetch.ts'
 import {
   MIN_STEP_OFFSETS,
   READ_AHEAD_RANGES,
-} from '../../../src/tools/cluster-client/consumer/read-ahead.js'
-import { CommandCluster } from './cluster.js'
-import { CommandProcess, samsa } from './command-process.js'
-import { refuse } from './disturbances.js'
-import { idOf, ModelTopic } from './model-topic.js'
-import { PARTITION_COMMANDS, simulateRoundTrips, withLatency } from './round-trips.js'
+} from '../../../src/tools/cluster-client/consumer/read-ahead.ts'
+import { CommandCluster } from './cluster.ts'
+import { CommandProcess, samsa } from './command-process.ts'
+import { refuse } from './disturbances.ts'
+import { idOf, ModelTopic } from './model-topic.ts'
+import { PARTITION_COMMANDS, simulateRoundTrips, withLatency } from './round-trips.ts'
 
 /** Three brokers then have more partitions each than a connection allows requests. */
 const MANY = 3 * DEFAULT_MAX_IN_FLIGHT + 3

@@ -1,9 +1,9 @@
 // Runs a command on two topics whose partitions all have the same batches, and compares its durations.
 
-import { assertInvariant } from '../../support/broken-invariant.js'
-import type { CommandCluster, RequestHook } from './cluster.js'
-import { type CommandProcess, samsa } from './command-process.js'
-import { ModelTopic, type Outcome } from './model-topic.js'
+import { assertInvariant } from '../../support/broken-invariant.ts'
+import type { CommandCluster, RequestHook } from './cluster.ts'
+import { type CommandProcess, samsa } from './command-process.ts'
+import { ModelTopic, type Outcome } from './model-topic.ts'
 
 const CONSTANT = 'sequential round trips do not grow with the number of partitions'
 /** The delay of each request. A broker processes one request of a connection at a time, so pipelining hides nothing. */

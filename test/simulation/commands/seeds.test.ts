@@ -1,12 +1,12 @@
 import t from 'tap'
-import { selectSeeds } from '../../support/seed-ranges.js'
-import { ciOrSoak } from '../../support/soak.js'
-import { ARCHIVE_SELECTIONS } from './archive.js'
-import { CommandCluster } from './cluster.js'
-import { HARMLESS, OUTAGES, READ_FAULTS, TOPIC_CHANGES, WRITE_FAULTS } from './disturbances.js'
-import { simulatePacedWrite } from './paced-writes.js'
-import { UNREADABLE_TOPICS } from './several-topics.js'
-import { simulateCommand } from './simulation.js'
+import { selectSeeds } from '../../support/seed-ranges.ts'
+import { ciOrSoak } from '../../support/soak.ts'
+import { ARCHIVE_SELECTIONS } from './archive.ts'
+import { CommandCluster } from './cluster.ts'
+import { HARMLESS, OUTAGES, READ_FAULTS, TOPIC_CHANGES, WRITE_FAULTS } from './disturbances.ts'
+import { simulatePacedWrite } from './paced-writes.ts'
+import { UNREADABLE_TOPICS } from './several-topics.ts'
+import { simulateCommand } from './simulation.ts'
 
 const { source, ranges } = selectSeeds({
   name: 'commands',

@@ -1,7 +1,7 @@
 // Generates the options that select records, and computes their result from the model.
 
-import type { CommandCluster } from './cluster.js'
-import type { ModelTopic, WrittenRecord } from './model-topic.js'
+import type { CommandCluster } from './cluster.ts'
+import type { ModelTopic, WrittenRecord } from './model-topic.ts'
 
 export type OptionName = 'partition' | 'from' | 'until' | 'search' | 'uncommitted' | 'max' | 'last'
 

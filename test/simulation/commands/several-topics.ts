@@ -1,15 +1,15 @@
 // Runs `records` or `consume` on several topics, of which one is disturbed, and compares the output with the logs.
 
-import { aclCode } from '../../../src/security/acl/acl-codes.js'
-import { createAcls } from '../../../src/tools/admin/access.js'
-import { assertInvariant } from '../../support/broken-invariant.js'
-import { COMMAND_PRINCIPAL, type CommandCluster } from './cluster.js'
-import { type CommandProcess, INTERRUPTED } from './command-process.js'
-import { HARMLESS, OUTAGES, READ_FAULTS, TOPIC_CHANGES } from './disturbances.js'
-import { type Disturbance, DisturbedRun, EXACT, RESILIENT } from './disturbed-run.js'
-import { idOf, ModelTopic, randomShape, type WrittenRecord } from './model-topic.js'
-import { checkOmittedCount, createSource } from './reads.js'
-import { OMISSION_WARNING, olderInRange, randomTime } from './selection.js'
+import { aclCode } from '../../../src/security/acl/acl-codes.ts'
+import { createAcls } from '../../../src/tools/admin/access.ts'
+import { assertInvariant } from '../../support/broken-invariant.ts'
+import { COMMAND_PRINCIPAL, type CommandCluster } from './cluster.ts'
+import { type CommandProcess, INTERRUPTED } from './command-process.ts'
+import { HARMLESS, OUTAGES, READ_FAULTS, TOPIC_CHANGES } from './disturbances.ts'
+import { type Disturbance, DisturbedRun, EXACT, RESILIENT } from './disturbed-run.ts'
+import { idOf, ModelTopic, randomShape, type WrittenRecord } from './model-topic.ts'
+import { checkOmittedCount, createSource } from './reads.ts'
+import { OMISSION_WARNING, olderInRange, randomTime } from './selection.ts'
 
 const CATCH_UP_MS = 600_000
 /** With values of this size, a partition exceeds its share of the merge's memory. */
@@ -218,13 +218,16 @@ class SeveralTopicsCheck {
   readonly #initial: readonly TopicRecord[]
   /** The values that the disturbed topic contains after the disturbances. */
   #retained = new Set<string>()
+  private readonly run: DisturbedRun
+  private readonly topics: readonly ModelTopic[]
+  private readonly query: Query
+  private readonly follows: boolean
 
-  constructor(
-    private readonly run: DisturbedRun,
-    private readonly topics: readonly ModelTopic[],
-    private readonly query: Query,
-    private readonly follows: boolean,
-  ) {
+  constructor(run: DisturbedRun, topics: readonly ModelTopic[], query: Query, follows: boolean) {
+    this.run = run
+    this.topics = topics
+    this.query = query
+    this.follows = follows
     this.#initial = this.#selected
   }
 

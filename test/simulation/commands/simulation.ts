@@ -1,12 +1,12 @@
-import { Variation } from '../../support/variation.js'
-import { simulateArchive } from './archive.js'
-import { CommandCluster } from './cluster.js'
-import { simulatePacedWrite } from './paced-writes.js'
-import { simulatePosition } from './positions.js'
-import { READ_COMMANDS, simulateRead } from './reads.js'
-import { simulateRoundTrips } from './round-trips.js'
-import { simulateSeveralTopics } from './several-topics.js'
-import { simulateWrite, WRITE_COMMANDS } from './writes.js'
+import { Variation } from '../../support/variation.ts'
+import { simulateArchive } from './archive.ts'
+import { CommandCluster } from './cluster.ts'
+import { simulatePacedWrite } from './paced-writes.ts'
+import { simulatePosition } from './positions.ts'
+import { READ_COMMANDS, simulateRead } from './reads.ts'
+import { simulateRoundTrips } from './round-trips.ts'
+import { simulateSeveralTopics } from './several-topics.ts'
+import { simulateWrite, WRITE_COMMANDS } from './writes.ts'
 
 const COMMANDS = [...Object.keys(READ_COMMANDS), ...Object.keys(WRITE_COMMANDS)]
 /** These run twice with the same seed: with and without `--allow-incomplete`. */

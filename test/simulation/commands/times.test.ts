@@ -1,17 +1,17 @@
 // Cases of times that the generated runs do not include.
 
 import t from 'tap'
-import { PooledResponse } from '../../../src/network/handler.js'
-import type { FetchResponse } from '../../../src/protocol/schema/fetch.js'
+import { PooledResponse } from '../../../src/network/handler.ts'
+import type { FetchResponse } from '../../../src/protocol/schema/fetch.ts'
 import type {
   ListOffsetsRequest,
   ListOffsetsResponse,
-} from '../../../src/protocol/schema/list-offsets.js'
-import { MAX_EMPTY_RESPONSES } from '../../../src/tools/cluster-client/consumer/partition-scan.js'
-import { CommandCluster } from './cluster.js'
-import { samsa } from './command-process.js'
-import { refuse } from './disturbances.js'
-import { idOf, ModelTopic } from './model-topic.js'
+} from '../../../src/protocol/schema/list-offsets.ts'
+import { MAX_EMPTY_RESPONSES } from '../../../src/tools/cluster-client/consumer/partition-scan.ts'
+import { CommandCluster } from './cluster.ts'
+import { samsa } from './command-process.ts'
+import { refuse } from './disturbances.ts'
+import { idOf, ModelTopic } from './model-topic.ts'
 
 const SHAPE = { partitions: 1, replicas: 1, valueBytes: 10, hasKeys: false }
 const run = (cluster: CommandCluster, line: string) => samsa(cluster, line.split(' '))

@@ -1,9 +1,9 @@
 // The commands while an unclean election discards the records after offset 2.
 import t from 'tap'
-import type { ListOffsetsResponse } from '../../../src/protocol/schema/list-offsets.js'
-import { CommandCluster } from './cluster.js'
-import { CommandProcess, samsa } from './command-process.js'
-import { idOf, ModelTopic } from './model-topic.js'
+import type { ListOffsetsResponse } from '../../../src/protocol/schema/list-offsets.ts'
+import { CommandCluster } from './cluster.ts'
+import { CommandProcess, samsa } from './command-process.ts'
+import { idOf, ModelTopic } from './model-topic.ts'
 
 /** Writes r0 and r1 to both replicas, and r2 to r5 only to the leader. After `elect`, r6 to r11 replace these. */
 async function prepare(cluster: CommandCluster) {

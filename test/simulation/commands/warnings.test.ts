@@ -1,9 +1,9 @@
 // Warnings that the generated runs allow, but do not require.
 import t from 'tap'
-import { CommandCluster } from './cluster.js'
-import { samsa } from './command-process.js'
-import { refuse } from './disturbances.js'
-import { ModelTopic } from './model-topic.js'
+import { CommandCluster } from './cluster.ts'
+import { samsa } from './command-process.ts'
+import { refuse } from './disturbances.ts'
+import { ModelTopic } from './model-topic.ts'
 
 async function createTopic(cluster: CommandCluster): Promise<void> {
   const topic = new ModelTopic(cluster, 't', {

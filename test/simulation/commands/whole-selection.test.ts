@@ -1,11 +1,11 @@
 // Cases of incomplete selections and resets that the generated runs do not include. All times are virtual.
 import t from 'tap'
-import { RETRY_TIMEOUT_MS } from '../../../src/client/retry.js'
-import { committedOffsets } from '../../../src/tools/admin/inspect/groups.js'
-import { CommandCluster } from './cluster.js'
-import { CommandProcess, samsa } from './command-process.js'
-import { setQuota } from './disturbances.js'
-import { idOf, ModelTopic } from './model-topic.js'
+import { RETRY_TIMEOUT_MS } from '../../../src/client/retry.ts'
+import { committedOffsets } from '../../../src/tools/admin/inspect/groups.ts'
+import { CommandCluster } from './cluster.ts'
+import { CommandProcess, samsa } from './command-process.ts'
+import { setQuota } from './disturbances.ts'
+import { idOf, ModelTopic } from './model-topic.ts'
 
 const SHAPE = { partitions: 1, replicas: 1, valueBytes: 10, hasKeys: false }
 const run = (cluster: CommandCluster, line: string) => samsa(cluster, line.split(' '))

@@ -1,10 +1,10 @@
 // The checks of a selection's outcome that the reading commands share with `resend`.
 
-import { assertInvariant } from '../../support/broken-invariant.js'
-import type { CommandProcess } from './command-process.js'
-import { type DisturbedRun, REPORTED, RESILIENT } from './disturbed-run.js'
-import { idOf, type ModelTopic } from './model-topic.js'
-import type { Selection } from './selection.js'
+import { assertInvariant } from '../../support/broken-invariant.ts'
+import type { CommandProcess } from './command-process.ts'
+import { type DisturbedRun, REPORTED, RESILIENT } from './disturbed-run.ts'
+import { idOf, type ModelTopic } from './model-topic.ts'
+import type { Selection } from './selection.ts'
 
 const WHOLE = 'without --allow-incomplete, exit code 0 means the whole selection'
 const OPEN_TRANSACTION = /source-(\d+) stops at offset (\d+), where a transaction is open/

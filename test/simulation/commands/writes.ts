@@ -1,13 +1,13 @@
 // Runs `produce`, `import` or `resend`, follows the advice of a failure, and compares the target with the input.
 
-import { assertInvariant } from '../../support/broken-invariant.js'
-import type { CommandCluster } from './cluster.js'
-import { type CommandProcess, samsa } from './command-process.js'
-import { HARMLESS, OUTAGES, WRITE_FAULTS } from './disturbances.js'
-import { DisturbedRun, EXACT, REPORTED } from './disturbed-run.js'
-import { idOf, type LoggedRecord, ModelTopic, randomShape } from './model-topic.js'
-import { allowTimeWarnings, checkLateCount, checkOmittedCount, createSource } from './reads.js'
-import { randomSelection } from './selection.js'
+import { assertInvariant } from '../../support/broken-invariant.ts'
+import type { CommandCluster } from './cluster.ts'
+import { type CommandProcess, samsa } from './command-process.ts'
+import { HARMLESS, OUTAGES, WRITE_FAULTS } from './disturbances.ts'
+import { DisturbedRun, EXACT, REPORTED } from './disturbed-run.ts'
+import { idOf, type LoggedRecord, ModelTopic, randomShape } from './model-topic.ts'
+import { allowTimeWarnings, checkLateCount, checkOmittedCount, createSource } from './reads.ts'
+import { randomSelection } from './selection.ts'
 import {
   advisedArguments,
   type Completeness,
@@ -16,7 +16,7 @@ import {
   flagsOf,
   isIncomplete,
   openTransaction,
-} from './whole-selection.js'
+} from './whole-selection.ts'
 
 interface InputRecord extends Pick<LoggedRecord, 'key' | 'value'> {
   /** The record's name in messages. */

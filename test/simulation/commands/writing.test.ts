@@ -1,9 +1,9 @@
 // Cases of the writing commands that the generated runs do not include.
 import t from 'tap'
-import { CommandCluster } from './cluster.js'
-import { CommandProcess, samsa } from './command-process.js'
-import { refuse } from './disturbances.js'
-import { ModelTopic } from './model-topic.js'
+import { CommandCluster } from './cluster.ts'
+import { CommandProcess, samsa } from './command-process.ts'
+import { refuse } from './disturbances.ts'
+import { ModelTopic } from './model-topic.ts'
 
 const ROWS = Array.from({ length: 30 }, (_, id) => `{"id":${id}}\n`).join('')
 

@@ -1,16 +1,16 @@
 // A broker whose controller is slow or distant keeps working.
 import t, { type Test } from 'tap'
-import { MAX_BACKGROUND_CREATIONS } from '../../../src/broker/cluster/auto-topic-creation.js'
-import { SocketTransport } from '../../../src/client/socket-transport.js'
-import { QuorumChannel } from '../../../src/controller/quorum-channel.js'
-import { QuorumController } from '../../../src/controller/quorum-controller.js'
-import { ErrorCode } from '../../../src/protocol/errors.js'
+import { MAX_BACKGROUND_CREATIONS } from '../../../src/broker/cluster/auto-topic-creation.ts'
+import { SocketTransport } from '../../../src/client/socket-transport.ts'
+import { QuorumChannel } from '../../../src/controller/quorum-channel.ts'
+import { QuorumController } from '../../../src/controller/quorum-controller.ts'
+import { ErrorCode } from '../../../src/protocol/errors.ts'
 import {
   CreateTopicsRequest,
   CreateTopicsResponse,
-} from '../../../src/protocol/schema/create-topics.js'
-import { MetadataRequest, MetadataResponse } from '../../../src/protocol/schema/metadata.js'
-import { CommandCluster } from '../commands/cluster.js'
+} from '../../../src/protocol/schema/create-topics.ts'
+import { MetadataRequest, MetadataResponse } from '../../../src/protocol/schema/metadata.ts'
+import { CommandCluster } from '../commands/cluster.ts'
 
 const CONTROLLER = 'node-9'
 

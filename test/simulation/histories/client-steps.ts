@@ -1,9 +1,9 @@
 // The steps of producers and groups.
 
-import { endTransactions, GROUPS, PARTITIONS, readable, setCommit } from './contents.js'
-import { DAY_MS, type Generator } from './generator.js'
-import { isFenced, PRODUCER_KINDS, Producer } from './producer.js'
-import type { Site } from './site.js'
+import { endTransactions, GROUPS, PARTITIONS, readable, setCommit } from './contents.ts'
+import { DAY_MS, type Generator } from './generator.ts'
+import { isFenced, PRODUCER_KINDS, Producer } from './producer.ts'
+import type { Site } from './site.ts'
 
 /** Starts a producer. A transactional one fences its predecessor. */
 async function startProducer(site: Site, g: Generator): Promise<Producer> {

@@ -1,6 +1,6 @@
 import { setTimeout } from 'node:timers/promises'
-import type { ApiName } from '../../../src/protocol/api-keys.js'
-import { ErrorCode, errorName } from '../../../src/protocol/errors.js'
+import type { ApiName } from '../../../src/protocol/api-keys.ts'
+import { ErrorCode, errorName } from '../../../src/protocol/errors.ts'
 import {
   batchesOf,
   ControlRecordType,
@@ -10,10 +10,10 @@ import {
   nextOffset,
   producerId,
   recordsOf,
-} from '../../../src/protocol/records/index.js'
-import { type Body, FixtureClient, metadataBody } from '../../support/broker-fixture.js'
-import { WireClient } from '../../support/wire-client.js'
-import { commitKey, type Observation, type ReadPartition, type ReadRecord } from './compare.js'
+} from '../../../src/protocol/records/index.ts'
+import { type Body, FixtureClient, metadataBody } from '../../support/broker-fixture.ts'
+import { WireClient } from '../../support/wire-client.ts'
+import { commitKey, type Observation, type ReadPartition, type ReadRecord } from './compare.ts'
 
 const RETRY_TIMEOUT_MS = 20_000
 const RETRIABLE = new Set<number>([
@@ -32,11 +32,11 @@ const KEY_TYPES = { group: 0, transaction: 1 }
 
 /** An error code in a response. */
 export class ResponseError extends Error {
-  constructor(
-    api: string,
-    readonly code: number,
-  ) {
+  readonly code: number
+
+  constructor(api: string, code: number) {
     super(`${api} failed with ${errorName(code as ErrorCode)}`)
+    this.code = code
   }
 }
 

@@ -1,4 +1,4 @@
-import { type Commit, type Contents, type Entry, readable } from './contents.js'
+import { type Commit, type Contents, type Entry, readable } from './contents.ts'
 
 export interface ReadRecord {
   readonly value: string

@@ -3,10 +3,10 @@
 import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { deserialize, serialize } from 'node:v8'
-import type { Seed } from '../../../src/index.js'
-import { runCommand } from '../../../src/tools/cli/run.js'
-import type { Body } from '../../support/broker-fixture.js'
-import { produce } from './client-steps.js'
+import type { Seed } from '../../../src/index.ts'
+import { runCommand } from '../../../src/tools/cli/run.ts'
+import type { Body } from '../../support/broker-fixture.ts'
+import { produce } from './client-steps.ts'
 import {
   type Clone,
   cloneOf,
@@ -16,11 +16,11 @@ import {
   PARTITIONS,
   type PlainSeed,
   withReplicasOf,
-} from './contents.js'
-import { DAY_MS, describeSeed, type Generator, TOPICS } from './generator.js'
-import { Model, type State, type Verdict } from './model.js'
-import { Site } from './site.js'
-import type { World } from './world.js'
+} from './contents.ts'
+import { DAY_MS, describeSeed, type Generator, TOPICS } from './generator.ts'
+import { Model, type State, type Verdict } from './model.ts'
+import { Site } from './site.ts'
+import type { World } from './world.ts'
 
 const BATCH_HEADER_BYTES = 61
 

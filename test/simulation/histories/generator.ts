@@ -1,5 +1,5 @@
-import { type Random, seededRandom } from '../../../src/env/random.js'
-import { GROUPS, PARTITIONS, type PlainSeed, type SeedRecord } from './contents.js'
+import { type Random, seededRandom } from '../../../src/env/random.ts'
+import { GROUPS, PARTITIONS, type PlainSeed, type SeedRecord } from './contents.ts'
 
 export const DAY_MS = 86_400_000
 export const TOPICS = Object.keys(PARTITIONS)
@@ -8,11 +8,10 @@ export const TOPICS = Object.keys(PARTITIONS)
 export class Generator {
   readonly #random: Random
   #values = 0
+  readonly step: number
 
-  constructor(
-    seed: number,
-    readonly step: number,
-  ) {
+  constructor(seed: number, step: number) {
+    this.step = step
     this.#random = seededRandom(seededRandom(seed).int(2 ** 32) + Math.imul(step, 0x9e3779b1))
   }
 

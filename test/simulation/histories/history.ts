@@ -1,7 +1,7 @@
 import { mkdtempSync, realpathSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { commitOffset, endTransaction, produce, retryBatch } from './client-steps.js'
+import { commitOffset, endTransaction, produce, retryBatch } from './client-steps.ts'
 import {
   addSeed,
   advanceClock,
@@ -17,8 +17,8 @@ import {
   takeSnapshot,
   undoOf,
   useDamagedClone,
-} from './content-steps.js'
-import { Generator } from './generator.js'
+} from './content-steps.ts'
+import { Generator } from './generator.ts'
 import {
   killIdle,
   killReplacement,
@@ -27,9 +27,9 @@ import {
   startElsewhere,
   startInvalid,
   startStricter,
-} from './start-steps.js'
-import type { Templates } from './templates.js'
-import { World } from './world.js'
+} from './start-steps.ts'
+import type { Templates } from './templates.ts'
+import { World } from './world.ts'
 
 const STEP_COUNT = 30
 

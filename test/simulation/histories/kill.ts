@@ -38,9 +38,11 @@ function readTree(directory: string): Map<string, Buffer | null> | undefined {
 /** The files that a killed process leaves. */
 export class Remains {
   readonly #tree: ReadonlyMap<string, Buffer | null>
+  private readonly directory: string
 
   /** Reads until two results agree, because Node's thread pool completes the writes in flight. */
-  constructor(private readonly directory: string) {
+  constructor(directory: string) {
+    this.directory = directory
     let [earlier, later] = [readTree(directory), readTree(directory)]
     while (later === undefined || !isDeepStrictEqual(earlier, later)) {
       earlier = later

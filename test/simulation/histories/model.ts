@@ -16,7 +16,7 @@ import {
   readable,
   SEED,
   withKeptTopics,
-} from './contents.js'
+} from './contents.ts'
 
 /** The seeds of a start. The order of the clone among them has no effect. */
 export interface Startup {
@@ -43,8 +43,11 @@ export class Model {
 
   /** The topics in which the seeds of this run have opened a transaction. */
   reopened: readonly string[] = []
+  readonly brokers: number
 
-  constructor(readonly brokers: number) {}
+  constructor(brokers: number) {
+    this.brokers = brokers
+  }
 
   get contents(): Contents {
     return this.state.contents

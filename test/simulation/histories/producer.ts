@@ -1,7 +1,7 @@
-import { ErrorCode } from '../../../src/protocol/errors.js'
-import { buildBatch } from '../../../src/protocol/records/index.js'
-import { until } from '../../support/until.js'
-import { type Client, ResponseError } from './client.js'
+import { ErrorCode } from '../../../src/protocol/errors.ts'
+import { buildBatch } from '../../../src/protocol/records/index.ts'
+import { until } from '../../support/until.ts'
+import { type Client, ResponseError } from './client.ts'
 
 /** `transactional-v2` uses KIP-890: it adds no partitions, and each transaction has a new epoch. */
 export const PRODUCER_KINDS = ['plain', 'idempotent', 'transactional', 'transactional-v2'] as const
@@ -40,12 +40,15 @@ export class Producer {
   #lastTimestamp = 0
   #identity = { producerId: -1, producerEpoch: -1 }
   readonly #sequences = new Map<string, number>()
+  private readonly client: Client
+  readonly name: string
+  readonly kind: ProducerKind
 
-  constructor(
-    private readonly client: Client,
-    readonly name: string,
-    readonly kind: ProducerKind,
-  ) {}
+  constructor(client: Client, name: string, kind: ProducerKind) {
+    this.client = client
+    this.name = name
+    this.kind = kind
+  }
 
   get transactionalId(): string | undefined {
     return this.kind.startsWith('transactional') ? this.name : undefined

@@ -1,8 +1,8 @@
 import t from 'tap'
-import { selectSeeds } from '../../support/seed-ranges.js'
-import { ciOrSoak } from '../../support/soak.js'
-import { runHistory, STEP_NAMES } from './history.js'
-import { createTemplates } from './templates.js'
+import { selectSeeds } from '../../support/seed-ranges.ts'
+import { ciOrSoak } from '../../support/soak.ts'
+import { runHistory, STEP_NAMES } from './history.ts'
+import { createTemplates } from './templates.ts'
 
 const EVENTS = [
   ...STEP_NAMES,

@@ -1,8 +1,8 @@
 import { setTimeout } from 'node:timers/promises'
-import { Client } from './client.js'
-import { findDifference, hasSamePast, learnOffsets } from './compare.js'
-import type { Model, State, Verdict } from './model.js'
-import type { Producer } from './producer.js'
+import { Client } from './client.ts'
+import { findDifference, hasSamePast, learnOffsets } from './compare.ts'
+import type { Model, State, Verdict } from './model.ts'
+import type { Producer } from './producer.ts'
 
 const SETTLE_TIMEOUT_MS = 3000
 
@@ -10,11 +10,13 @@ const SETTLE_TIMEOUT_MS = 3000
 export class Site {
   readonly client = new Client()
   readonly producers = new Map<string, Producer>()
+  readonly model: Model
+  readonly log: (line: string) => void
 
-  constructor(
-    readonly model: Model,
-    readonly log: (line: string) => void,
-  ) {}
+  constructor(model: Model, log: (line: string) => void) {
+    this.model = model
+    this.log = log
+  }
 
   /**
    * Compares the broker with the model, which continues with the matching state.

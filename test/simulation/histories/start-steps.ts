@@ -2,7 +2,7 @@
 
 import { cpSync } from 'node:fs'
 import { join } from 'node:path'
-import { until } from '../../support/until.js'
+import { until } from '../../support/until.ts'
 import {
   advanceClock,
   expiringSeed,
@@ -11,14 +11,14 @@ import {
   restoreOf,
   undoOf,
   withDamagedClone,
-} from './content-steps.js'
-import { endTransactions, imageOf, readable } from './contents.js'
-import type { Generator } from './generator.js'
-import { killDuring, Remains } from './kill.js'
-import { type State, seededOpenTopics, type Verdict } from './model.js'
-import { initProducerId } from './producer.js'
-import type { Templates } from './templates.js'
-import type { Command, World } from './world.js'
+} from './content-steps.ts'
+import { endTransactions, imageOf, readable } from './contents.ts'
+import type { Generator } from './generator.ts'
+import { killDuring, Remains } from './kill.ts'
+import { type State, seededOpenTopics, type Verdict } from './model.ts'
+import { initProducerId } from './producer.ts'
+import type { Templates } from './templates.ts'
+import type { Command, World } from './world.ts'
 
 const NO_SEEDS: Command = { seeds: [] }
 

@@ -1,6 +1,6 @@
 import { join } from 'node:path'
-import { Samsa } from '../../support/samsa-command.js'
-import { type Teardown, temporaryDirectory } from '../../support/teardown.js'
+import { Samsa } from '../../support/samsa-command.ts'
+import { type Teardown, temporaryDirectory } from '../../support/teardown.ts'
 
 /** Returns an empty data directory that `samsa start` has used, for this number of brokers. */
 export type Templates = (brokers: number) => string

@@ -6,12 +6,12 @@ import {
   type Seed,
   startBroker,
   startCluster,
-} from '../../../src/index.js'
-import { warningLog } from '../../support/warning-log.js'
-import type { Clone, Contents } from './contents.js'
-import { describeSeed } from './generator.js'
-import { Model, type Startup } from './model.js'
-import { Site } from './site.js'
+} from '../../../src/index.ts'
+import { warningLog } from '../../support/warning-log.ts'
+import type { Clone, Contents } from './contents.ts'
+import { describeSeed } from './generator.ts'
+import { Model, type Startup } from './model.ts'
+import { Site } from './site.ts'
 
 /** The options of a start. */
 export interface Command extends Startup {
@@ -50,8 +50,11 @@ export class World {
   site!: Site
   command: Command = { seeds: [] }
   #broker: RunningBrokers | undefined
+  readonly root: string
 
-  constructor(readonly root: string) {}
+  constructor(root: string) {
+    this.root = root
+  }
 
   get broker(): RunningBrokers {
     return this.#broker!

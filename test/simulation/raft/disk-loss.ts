@@ -1,9 +1,9 @@
-import type { VirtualClock } from '../../../src/env/time/virtual-clock.js'
-import { ErrorCode } from '../../../src/protocol/errors.js'
-import type { VoterSet } from '../../../src/raft/voter-set.js'
-import { type Listener, RELIABLE_NETWORK, type SimulatedNetwork } from './network.js'
-import type { SimulatedNode } from './node.js'
-import { hasAllBefore } from './observed.js'
+import type { VirtualClock } from '../../../src/env/time/virtual-clock.ts'
+import { ErrorCode } from '../../../src/protocol/errors.ts'
+import type { VoterSet } from '../../../src/raft/voter-set.ts'
+import { type Listener, RELIABLE_NETWORK, type SimulatedNetwork } from './network.ts'
+import type { SimulatedNode } from './node.ts'
+import { hasAllBefore } from './observed.ts'
 
 /** The time in ms for which the leader receives nothing from a voter that has lost its disk. */
 const ISOLATION_MS = 300
@@ -26,8 +26,11 @@ export interface DiskLossOptions {
 export class DiskLoss {
   losses = 0
   #isInProgress = false
+  private readonly options: DiskLossOptions
 
-  constructor(private readonly options: DiskLossOptions) {}
+  constructor(options: DiskLossOptions) {
+    this.options = options
+  }
 
   /** Whether a voter's disk is being replaced. No other faults may be injected meanwhile. */
   get isInProgress(): boolean {

@@ -1,16 +1,16 @@
-import type { CommittedBatch, Snapshot } from '../../../src/raft/client.js'
-import type { EpochStart } from '../../../src/raft/core/epoch-history.js'
-import { assertInvariant } from '../../support/broken-invariant.js'
-import { hasAllBefore, type ObservedReplica } from './observed.js'
+import type { CommittedBatch, Snapshot } from '../../../src/raft/client.ts'
+import type { EpochStart } from '../../../src/raft/core/epoch-history.ts'
+import { assertInvariant } from '../../support/broken-invariant.ts'
+import { hasAllBefore, type ObservedReplica } from './observed.ts'
 import {
   EMPTY,
   extendPrefix,
   type Prefix,
   type ReplicaPosition,
   type StateMachineObserver,
-} from './state-machine.js'
-import { checkTimer } from './timer-invariant.js'
-import { VoterInvariants } from './voter-invariants.js'
+} from './state-machine.ts'
+import { checkTimer } from './timer-invariant.ts'
+import { VoterInvariants } from './voter-invariants.ts'
 
 interface Committed {
   readonly baseOffset: number

@@ -1,9 +1,9 @@
-import type { Clock } from '../../../src/env/time/clock.js'
-import { ErrorCode } from '../../../src/protocol/errors.js'
-import { NO_LEADER } from '../../../src/raft/client.js'
-import type { RaftRequest, RaftResponse } from '../../../src/raft/core/messages.js'
-import { assertInvariant } from '../../support/broken-invariant.js'
-import type { Listener } from './network.js'
+import type { Clock } from '../../../src/env/time/clock.ts'
+import { ErrorCode } from '../../../src/protocol/errors.ts'
+import { NO_LEADER } from '../../../src/raft/client.ts'
+import type { RaftRequest, RaftResponse } from '../../../src/raft/core/messages.ts'
+import { assertInvariant } from '../../support/broken-invariant.ts'
+import type { Listener } from './network.ts'
 
 const { INVALID_REQUEST } = ErrorCode
 
@@ -23,8 +23,11 @@ export class MessageInvariants implements Listener {
   readonly #leaders = new Map<number, number>()
   #counts = new Map<string, number>()
   #countingSinceMs = 0
+  private readonly clock: Clock
 
-  constructor(private readonly clock: Clock) {}
+  constructor(clock: Clock) {
+    this.clock = clock
+  }
 
   onRequestSent(from: number, to: number, request: RaftRequest): void {
     if (request.type === 'Fetch' || request.type === 'FetchSnapshot') return

@@ -1,9 +1,9 @@
-import type { Random } from '../../../src/env/random.js'
-import type { VirtualClock } from '../../../src/env/time/virtual-clock.js'
-import type { RaftRequest, RaftResponse } from '../../../src/raft/core/messages.js'
-import type { DiskLoss } from './disk-loss.js'
-import type { SimulatedNetwork } from './network.js'
-import type { SimulatedNode } from './node.js'
+import type { Random } from '../../../src/env/random.ts'
+import type { VirtualClock } from '../../../src/env/time/virtual-clock.ts'
+import type { RaftRequest, RaftResponse } from '../../../src/raft/core/messages.ts'
+import type { DiskLoss } from './disk-loss.ts'
+import type { SimulatedNetwork } from './network.ts'
+import type { SimulatedNode } from './node.ts'
 
 /** Longer than any fetch or election timeout. */
 const SLEEP_MS = 3_000
@@ -46,8 +46,10 @@ export class Nemesis {
   #ended = false
   #appends = 0
   #nextVoterCrashMs = 0
+  private readonly options: NemesisOptions
 
-  constructor(private readonly options: NemesisOptions) {
+  constructor(options: NemesisOptions) {
+    this.options = options
     this.#random = options.random
     this.#uniform = this.#random.int(2) === 0
     const oneOf = (...choices: number[]): number => choices[this.#random.int(choices.length)]!

@@ -1,8 +1,8 @@
-import type { Random } from '../../../src/env/random.js'
-import type { VirtualClock } from '../../../src/env/time/virtual-clock.js'
-import type { RaftRequest, RaftResponse } from '../../../src/raft/core/messages.js'
-import type { RaftTransport } from '../../../src/raft/transport.js'
-import { requestOverTheWire, responseOverTheWire } from './wire.js'
+import type { Random } from '../../../src/env/random.ts'
+import type { VirtualClock } from '../../../src/env/time/virtual-clock.ts'
+import type { RaftRequest, RaftResponse } from '../../../src/raft/core/messages.ts'
+import type { RaftTransport } from '../../../src/raft/transport.ts'
+import { requestOverTheWire, responseOverTheWire } from './wire.ts'
 
 /** The loss, duplication and delay that the network applies to messages. */
 export interface NetworkConditions {
@@ -44,15 +44,24 @@ export class SimulatedNetwork {
   readonly listeners: Listener[] = []
   /** The number of times that each node's messages in flight were dropped. */
   readonly #generations = new Map<number, number>()
+  private readonly clock: VirtualClock
+  private readonly random: Random
+  /** Returns the running process of a node. */
+  private readonly receiverOf: (id: number) => Receiver | undefined
+  /** Receives the errors that listeners throw. */
+  private readonly onError: (error: unknown) => void
 
   constructor(
-    private readonly clock: VirtualClock,
-    private readonly random: Random,
-    /** Returns the running process of a node. */
-    private readonly receiverOf: (id: number) => Receiver | undefined,
-    /** Receives the errors that listeners throw. */
-    private readonly onError: (error: unknown) => void,
-  ) {}
+    clock: VirtualClock,
+    random: Random,
+    receiverOf: (id: number) => Receiver | undefined,
+    onError: (error: unknown) => void,
+  ) {
+    this.clock = clock
+    this.random = random
+    this.receiverOf = receiverOf
+    this.onError = onError
+  }
 
   transportOf(from: number): RaftTransport {
     let closed = false

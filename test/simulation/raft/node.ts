@@ -1,19 +1,19 @@
-import { silentLogger } from '../../../src/env/logger.js'
-import { type Random, seededRandom } from '../../../src/env/random.js'
-import { SimulatedDisk } from '../../../src/env/simulated/simulated-disk.js'
-import type { VirtualClock } from '../../../src/env/time/virtual-clock.js'
-import { parseBootstrapServers } from '../../../src/raft/bootstrap-servers.js'
-import type { RaftConfig } from '../../../src/raft/core/replica.js'
-import type { RaftDriver } from '../../../src/raft/driver.js'
-import { type InitialVoter, writeVoters } from '../../../src/raft/format.js'
-import { METADATA_DIRECTORY, openQuorum } from '../../../src/raft/quorum.js'
-import type { RaftTransport } from '../../../src/raft/transport.js'
-import type { ReplicaKey, Voter } from '../../../src/raft/voter-set.js'
-import { openMetadataLog } from '../../support/metadata-log.js'
-import { ProcessClock, type Skew } from '../../support/process-clock.js'
-import type { SimulatedNetwork } from './network.js'
-import type { ObservedReplica } from './observed.js'
-import { StateMachine, type StateMachineObserver } from './state-machine.js'
+import { silentLogger } from '../../../src/env/logger.ts'
+import { type Random, seededRandom } from '../../../src/env/random.ts'
+import { SimulatedDisk } from '../../../src/env/simulated/simulated-disk.ts'
+import type { VirtualClock } from '../../../src/env/time/virtual-clock.ts'
+import { parseBootstrapServers } from '../../../src/raft/bootstrap-servers.ts'
+import type { RaftConfig } from '../../../src/raft/core/replica.ts'
+import type { RaftDriver } from '../../../src/raft/driver.ts'
+import { type InitialVoter, writeVoters } from '../../../src/raft/format.ts'
+import { METADATA_DIRECTORY, openQuorum } from '../../../src/raft/quorum.ts'
+import type { RaftTransport } from '../../../src/raft/transport.ts'
+import type { ReplicaKey, Voter } from '../../../src/raft/voter-set.ts'
+import { openMetadataLog } from '../../support/metadata-log.ts'
+import { ProcessClock, type Skew } from '../../support/process-clock.ts'
+import type { SimulatedNetwork } from './network.ts'
+import type { ObservedReplica } from './observed.ts'
+import { StateMachine, type StateMachineObserver } from './state-machine.ts'
 
 const LOG_DIRECTORY = '/data'
 
@@ -64,8 +64,10 @@ export class SimulatedNode {
   #incarnation = 0
   #process: Process | undefined
   #starting: ProcessClock | undefined
+  private readonly options: NodeOptions
 
-  constructor(private readonly options: NodeOptions) {
+  constructor(options: NodeOptions) {
+    this.options = options
     this.id = options.key.id
     this.#key = options.key
     this.#voters = options.voters

@@ -1,9 +1,9 @@
-import type { Clock } from '../../../src/env/time/clock.js'
-import type { RaftCore } from '../../../src/raft/core/core.js'
-import type { LogView } from '../../../src/raft/core/log-view.js'
-import type { RaftDriver } from '../../../src/raft/driver.js'
-import type { ReplicaKey } from '../../../src/raft/voter-set.js'
-import type { StateMachine } from './state-machine.js'
+import type { Clock } from '../../../src/env/time/clock.ts'
+import type { RaftCore } from '../../../src/raft/core/core.ts'
+import type { LogView } from '../../../src/raft/core/log-view.ts'
+import type { RaftDriver } from '../../../src/raft/driver.ts'
+import type { ReplicaKey } from '../../../src/raft/voter-set.ts'
+import type { StateMachine } from './state-machine.ts'
 
 /** One replica while its process runs. */
 export interface ObservedReplica {

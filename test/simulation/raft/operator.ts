@@ -1,9 +1,9 @@
-import type { Random } from '../../../src/env/random.js'
-import type { VirtualClock } from '../../../src/env/time/virtual-clock.js'
-import { KafkaError } from '../../../src/protocol/errors.js'
-import type { VoterChange } from '../../../src/raft/core/voter-changes.js'
-import type { DiskLoss } from './disk-loss.js'
-import type { SimulatedNode } from './node.js'
+import type { Random } from '../../../src/env/random.ts'
+import type { VirtualClock } from '../../../src/env/time/virtual-clock.ts'
+import { KafkaError } from '../../../src/protocol/errors.ts'
+import type { VoterChange } from '../../../src/raft/core/voter-changes.ts'
+import type { DiskLoss } from './disk-loss.ts'
+import type { SimulatedNode } from './node.ts'
 
 export interface OperatorOptions {
   readonly clock: VirtualClock
@@ -50,8 +50,10 @@ export class Operator {
   /** Nodes that were removed because their disk was lost. */
   readonly #lost = new Set<number>()
   #ended = false
+  private readonly options: OperatorOptions
 
-  constructor(private readonly options: OperatorOptions) {
+  constructor(options: OperatorOptions) {
+    this.options = options
     this.#random = options.random
     this.#meanMs = [200, 700, 2_000][this.#random.int(3)]!
   }

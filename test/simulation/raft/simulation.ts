@@ -1,17 +1,17 @@
-import { type Random, seededRandom } from '../../../src/env/random.js'
-import { VirtualClock } from '../../../src/env/time/virtual-clock.js'
-import { defaultRaftConfig, type RaftConfig } from '../../../src/raft/core/replica.js'
-import type { InitialVoter } from '../../../src/raft/format.js'
-import type { ReplicaKey } from '../../../src/raft/voter-set.js'
-import { BrokenInvariant } from '../../support/broken-invariant.js'
-import { DiskLoss } from './disk-loss.js'
-import { Invariants } from './invariants.js'
-import { MessageInvariants } from './message-invariants.js'
-import { Nemesis } from './nemesis.js'
-import { RELIABLE_NETWORK, SimulatedNetwork } from './network.js'
-import { SimulatedNode } from './node.js'
-import { type Changes, Operator } from './operator.js'
-import { Trace } from './trace.js'
+import { type Random, seededRandom } from '../../../src/env/random.ts'
+import { VirtualClock } from '../../../src/env/time/virtual-clock.ts'
+import { defaultRaftConfig, type RaftConfig } from '../../../src/raft/core/replica.ts'
+import type { InitialVoter } from '../../../src/raft/format.ts'
+import type { ReplicaKey } from '../../../src/raft/voter-set.ts'
+import { BrokenInvariant } from '../../support/broken-invariant.ts'
+import { DiskLoss } from './disk-loss.ts'
+import { Invariants } from './invariants.ts'
+import { MessageInvariants } from './message-invariants.ts'
+import { Nemesis } from './nemesis.ts'
+import { RELIABLE_NETWORK, SimulatedNetwork } from './network.ts'
+import { SimulatedNode } from './node.ts'
+import { type Changes, Operator } from './operator.ts'
+import { Trace } from './trace.ts'
 
 const START_MS = 1_700_000_000_000
 /** The duration of the fault phase and the time limit for recovery, in virtual ms. */
@@ -82,11 +82,10 @@ class Simulation {
   readonly #trace: Trace | undefined
   #events = 0
   #error: unknown
+  private readonly seed: number
 
-  constructor(
-    private readonly seed: number,
-    write: ((line: string) => void) | undefined,
-  ) {
+  constructor(seed: number, write: ((line: string) => void) | undefined) {
+    this.seed = seed
     this.#trace = write && new Trace(this.#clock, write)
     this.#random = seededRandom(seed)
     const random = this.#random

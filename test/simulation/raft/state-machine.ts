@@ -5,8 +5,8 @@ import {
   NotLeaderError,
   type RaftListener,
   type Snapshot,
-} from '../../../src/raft/client.js'
-import type { RaftDriver } from '../../../src/raft/driver.js'
+} from '../../../src/raft/client.ts'
+import type { RaftDriver } from '../../../src/raft/driver.ts'
 
 /** A summary of the records before an offset, on which all replicas must agree. */
 export interface Prefix {
@@ -49,11 +49,13 @@ export class StateMachine implements RaftListener {
   nextOffset = 0
   lastEpoch = 0
   lastTimestamp = 0
+  private readonly replica: RaftDriver
+  private readonly observer: StateMachineObserver
 
-  constructor(
-    private readonly replica: RaftDriver,
-    private readonly observer: StateMachineObserver,
-  ) {}
+  constructor(replica: RaftDriver, observer: StateMachineObserver) {
+    this.replica = replica
+    this.observer = observer
+  }
 
   #position(): ReplicaPosition {
     const { nodeId, leaderAndEpoch, highWatermark } = this.replica

@@ -1,5 +1,5 @@
-import { assertInvariant } from '../../support/broken-invariant.js'
-import type { ObservedReplica } from './observed.js'
+import { assertInvariant } from '../../support/broken-invariant.ts'
+import type { ObservedReplica } from './observed.ts'
 
 /** The maximum time in ms that the check looks ahead. It exceeds every timeout of a simulation. */
 const HORIZON_MS = 10_000

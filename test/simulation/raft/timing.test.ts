@@ -1,14 +1,14 @@
 // Bounds on the virtual time of elections and retries, in a quorum with one fault at a time.
 import { setImmediate } from 'node:timers/promises'
 import t from 'tap'
-import { seededRandom } from '../../../src/env/random.js'
-import { VirtualClock } from '../../../src/env/time/virtual-clock.js'
-import type { RaftRequest } from '../../../src/raft/core/messages.js'
-import { defaultRaftConfig } from '../../../src/raft/core/replica.js'
-import { NO_DIRECTORY_ID } from '../../../src/raft/voter-set.js'
-import { Invariants } from './invariants.js'
-import { RELIABLE_NETWORK, SimulatedNetwork } from './network.js'
-import { SimulatedNode } from './node.js'
+import { seededRandom } from '../../../src/env/random.ts'
+import { VirtualClock } from '../../../src/env/time/virtual-clock.ts'
+import type { RaftRequest } from '../../../src/raft/core/messages.ts'
+import { defaultRaftConfig } from '../../../src/raft/core/replica.ts'
+import { NO_DIRECTORY_ID } from '../../../src/raft/voter-set.ts'
+import { Invariants } from './invariants.ts'
+import { RELIABLE_NETWORK, SimulatedNetwork } from './network.ts'
+import { SimulatedNode } from './node.ts'
 
 const { electionTimeoutMs, fetchTimeoutMs, retryBackoffMs } = defaultRaftConfig
 /** The time limit of an election that waits for no timeout. It includes a competitor's head start. */

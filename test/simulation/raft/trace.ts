@@ -1,19 +1,20 @@
-import type { Clock } from '../../../src/env/time/clock.js'
-import type { RaftCore } from '../../../src/raft/core/core.js'
-import type { RaftRequest, RaftResponse } from '../../../src/raft/core/messages.js'
-import { formatMessage } from '../../support/raft/core/message-format.js'
-import type { Listener } from './network.js'
-import type { SimulatedNode } from './node.js'
+import type { Clock } from '../../../src/env/time/clock.ts'
+import type { RaftCore } from '../../../src/raft/core/core.ts'
+import type { RaftRequest, RaftResponse } from '../../../src/raft/core/messages.ts'
+import { formatMessage } from '../../support/raft/core/message-format.ts'
+import type { Listener } from './network.ts'
+import type { SimulatedNode } from './node.ts'
 
 /** Writes one line for each fault, message and state change of a quorum. */
 export class Trace implements Listener {
   readonly #startMs: number
   readonly #last = new Map<number, string>()
+  private readonly clock: Clock
+  private readonly write: (line: string) => void
 
-  constructor(
-    private readonly clock: Clock,
-    private readonly write: (line: string) => void,
-  ) {
+  constructor(clock: Clock, write: (line: string) => void) {
+    this.clock = clock
+    this.write = write
     this.#startMs = clock.now()
   }
 

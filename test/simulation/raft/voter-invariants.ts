@@ -1,6 +1,6 @@
-import { NO_DIRECTORY_ID, type Voter, type VoterSet } from '../../../src/raft/voter-set.js'
-import { assertInvariant } from '../../support/broken-invariant.js'
-import { hasAllBefore, type ObservedReplica } from './observed.js'
+import { NO_DIRECTORY_ID, type Voter, type VoterSet } from '../../../src/raft/voter-set.ts'
+import { assertInvariant } from '../../support/broken-invariant.ts'
+import { hasAllBefore, type ObservedReplica } from './observed.ts'
 
 /** A voter change that a leader has appended. */
 interface Change {

@@ -1,6 +1,6 @@
-import { decode, encodeToBuffer } from '../../../src/protocol/codec/index.js'
-import type { RaftRequest, RaftResponse } from '../../../src/raft/core/messages.js'
-import { quorumApis } from '../../../src/raft/wire/apis.js'
+import { decode, encodeToBuffer } from '../../../src/protocol/codec/index.ts'
+import type { RaftRequest, RaftResponse } from '../../../src/raft/core/messages.ts'
+import { quorumApis } from '../../../src/raft/wire/apis.ts'
 
 /** Encodes and decodes a request, which drops the fields that the protocol cannot carry. */
 export function requestOverTheWire(sent: RaftRequest): RaftRequest {

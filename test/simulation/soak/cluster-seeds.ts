@@ -1,6 +1,6 @@
 // A worker of clusters.test.ts: simulates every n-th seed and reports each result.
 import { parentPort, workerData } from 'node:worker_threads'
-import { simulateCluster } from '../cluster/simulation.js'
+import { simulateCluster } from '../cluster/simulation.ts'
 
 export type SeedResult = { readonly failure: string } | { readonly counts: Record<string, number> }
 

@@ -2,12 +2,12 @@ import { once } from 'node:events'
 import { availableParallelism } from 'node:os'
 import { Worker } from 'node:worker_threads'
 import t, { type Test } from 'tap'
-import { selectSeeds } from '../../support/seed-ranges.js'
-import { ADMIN_EVENTS, addCounts } from '../cluster/counters.js'
-import { FIRST_CAREFUL_SEED } from '../cluster/operator/careful-simulation.js'
-import { FIRST_OPERATOR_SEED } from '../cluster/operator/operator-simulation.js'
-import { FIRST_BUSY_SEED, FIRST_FAST_SEED } from '../cluster/scenario.js'
-import type { SeedResult } from './cluster-seeds.js'
+import { selectSeeds } from '../../support/seed-ranges.ts'
+import { ADMIN_EVENTS, addCounts } from '../cluster/counters.ts'
+import { FIRST_CAREFUL_SEED } from '../cluster/operator/careful-simulation.ts'
+import { FIRST_OPERATOR_SEED } from '../cluster/operator/operator-simulation.ts'
+import { FIRST_BUSY_SEED, FIRST_FAST_SEED } from '../cluster/scenario.ts'
+import type { SeedResult } from './cluster-seeds.ts'
 
 const { source, ranges } = selectSeeds({
   name: 'clusters',

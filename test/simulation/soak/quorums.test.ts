@@ -1,6 +1,6 @@
 import t from 'tap'
-import { selectSeeds } from '../../support/seed-ranges.js'
-import { simulate } from '../raft/simulation.js'
+import { selectSeeds } from '../../support/seed-ranges.ts'
+import { simulate } from '../raft/simulation.ts'
 
 const { ranges } = selectSeeds({ name: 'quorums', fixed: [[1, 2_000]], daily: [{ count: 500 }] })
 const [from, to] = ranges[0]!

@@ -1,6 +1,6 @@
 import t from 'tap'
-import { selectSeeds } from '../../support/seed-ranges.js'
-import { simulateStorage } from '../storage/simulation.js'
+import { selectSeeds } from '../../support/seed-ranges.ts'
+import { simulateStorage } from '../storage/simulation.ts'
 
 const { ranges } = selectSeeds({ name: 'storage', fixed: [[1, 5_000]], daily: [{ count: 500 }] })
 const [from, to] = ranges[0]!

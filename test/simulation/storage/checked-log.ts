@@ -1,27 +1,27 @@
 import assert from 'node:assert/strict'
-import type { Disk } from '../../../src/env/disk/disk.js'
-import type { Random } from '../../../src/env/random.js'
-import type { Clock } from '../../../src/env/time/clock.js'
-import { ErrorCode, type KafkaError } from '../../../src/protocol/errors.js'
-import { setBaseOffset, setPartitionLeaderEpoch } from '../../../src/protocol/records/batch.js'
+import type { Disk } from '../../../src/env/disk/disk.ts'
+import type { Random } from '../../../src/env/random.ts'
+import type { Clock } from '../../../src/env/time/clock.ts'
+import { ErrorCode, type KafkaError } from '../../../src/protocol/errors.ts'
+import { setBaseOffset, setPartitionLeaderEpoch } from '../../../src/protocol/records/batch.ts'
 import {
   buildEndTxnMarker,
   ControlRecordType,
-} from '../../../src/protocol/records/control-records.js'
-import type { LogManager } from '../../../src/storage/directories/log-manager.js'
-import { LeaderEpochCache } from '../../../src/storage/log/leader-epoch-cache.js'
+} from '../../../src/protocol/records/control-records.ts'
+import type { LogManager } from '../../../src/storage/directories/log-manager.ts'
+import { LeaderEpochCache } from '../../../src/storage/log/leader-epoch-cache.ts'
 import {
   type AppendCallback,
   AppendOrigin,
   type CommittedSlice,
-} from '../../../src/storage/log/log.js'
-import type { LogConfig } from '../../../src/storage/log/log-config.js'
-import type { PartitionLog } from '../../../src/storage/log/partition-log.js'
-import type { LogSegment } from '../../../src/storage/segment/segment.js'
-import { keyed } from '../../support/storage/cleaner/cleaner-fixture.js'
-import { verify } from '../../support/storage/storage-fixture.js'
-import type { Variation } from '../../support/variation.js'
-import { LogModel, type ModelBatch } from './log-model.js'
+} from '../../../src/storage/log/log.ts'
+import type { LogConfig } from '../../../src/storage/log/log-config.ts'
+import type { PartitionLog } from '../../../src/storage/log/partition-log.ts'
+import type { LogSegment } from '../../../src/storage/segment/segment.ts'
+import { keyed } from '../../support/storage/cleaner/cleaner-fixture.ts'
+import { verify } from '../../support/storage/storage-fixture.ts'
+import type { Variation } from '../../support/variation.ts'
+import { LogModel, type ModelBatch } from './log-model.ts'
 
 export const RETENTION_MS = 200
 const KEYS = 6
@@ -65,13 +65,17 @@ export class CheckedLog {
   #isDeleted = false
   /** The segments at the previous check. */
   #segments: readonly LogSegment[] = []
+  private readonly world: World
+  readonly topic: string
+  readonly topicId: string
+  config: LogConfig
 
-  constructor(
-    private readonly world: World,
-    readonly topic: string,
-    readonly topicId: string,
-    public config: LogConfig,
-  ) {}
+  constructor(world: World, topic: string, topicId: string, config: LogConfig) {
+    this.world = world
+    this.topic = topic
+    this.topicId = topicId
+    this.config = config
+  }
 
   get isTruncating(): boolean {
     return this.#truncation !== undefined

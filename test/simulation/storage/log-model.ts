@@ -6,9 +6,9 @@ import {
   isChecksumValid,
   lastOffset,
   partitionLeaderEpoch,
-} from '../../../src/protocol/records/batch.js'
-import { recordsOf } from '../../../src/protocol/records/record.js'
-import type { AbortedTxn } from '../../../src/storage/index/transaction-index.js'
+} from '../../../src/protocol/records/batch.ts'
+import { recordsOf } from '../../../src/protocol/records/record.ts'
+import type { AbortedTxn } from '../../../src/storage/index/transaction-index.ts'
 
 export interface ModelRecord {
   readonly offset: number

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict'
-import type { DiskError } from '../../../src/env/disk/disk.js'
-import { pause } from '../../../src/env/time/clock.js'
-import type { RegionSlice } from '../../../src/storage/log/log.js'
-import { abortedTxnsOfSlice } from '../../../src/storage/log/log-segments.js'
-import type { PartitionLog } from '../../../src/storage/log/partition-log.js'
-import { summarizeRecords } from '../../../src/tools/diagnostics/history/sent-records.js'
-import { completed } from '../../../src/util/completed.js'
-import type { World } from './checked-log.js'
+import type { DiskError } from '../../../src/env/disk/disk.ts'
+import { pause } from '../../../src/env/time/clock.ts'
+import type { RegionSlice } from '../../../src/storage/log/log.ts'
+import { abortedTxnsOfSlice } from '../../../src/storage/log/log-segments.ts'
+import type { PartitionLog } from '../../../src/storage/log/partition-log.ts'
+import { summarizeRecords } from '../../../src/tools/diagnostics/history/sent-records.ts'
+import { completed } from '../../../src/util/completed.ts'
+import type { World } from './checked-log.ts'
 
 /** Small enough for most reads to be regions, and for slow ones to be loaded into memory. */
 export const REGIONS = { minBytes: 70, holdMs: 60, maxFiles: 3 }

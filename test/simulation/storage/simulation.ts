@@ -1,18 +1,18 @@
 import assert from 'node:assert/strict'
 import { setImmediate } from 'node:timers/promises'
-import type { Disk } from '../../../src/env/disk/disk.js'
-import { silentLogger } from '../../../src/env/logger.js'
-import { type Random, randomUuid, seededRandom } from '../../../src/env/random.js'
-import type { DiskPlatform } from '../../../src/env/simulated/simulated-disk.js'
-import { DEFAULT_CLEANER_CONFIG } from '../../../src/storage/cleaner/cleaner-config.js'
-import type { LogManager, LogManagerOptions } from '../../../src/storage/directories/log-manager.js'
-import { offsetOfFile } from '../../../src/storage/file-names.js'
-import type { LogConfig } from '../../../src/storage/log/log-config.js'
-import { SimulatedMachine } from '../../support/storage/simulated-machine.js'
-import { logConfig, namesIn } from '../../support/storage/storage-fixture.js'
-import { Variation } from '../../support/variation.js'
-import { CheckedLog, pick, RETENTION_MS, type World } from './checked-log.js'
-import { REGIONS, readRegionSlowly } from './region-reads.js'
+import type { Disk } from '../../../src/env/disk/disk.ts'
+import { silentLogger } from '../../../src/env/logger.ts'
+import { type Random, randomUuid, seededRandom } from '../../../src/env/random.ts'
+import type { DiskPlatform } from '../../../src/env/simulated/simulated-disk.ts'
+import { DEFAULT_CLEANER_CONFIG } from '../../../src/storage/cleaner/cleaner-config.ts'
+import type { LogManager, LogManagerOptions } from '../../../src/storage/directories/log-manager.ts'
+import { offsetOfFile } from '../../../src/storage/file-names.ts'
+import type { LogConfig } from '../../../src/storage/log/log-config.ts'
+import { SimulatedMachine } from '../../support/storage/simulated-machine.ts'
+import { logConfig, namesIn } from '../../support/storage/storage-fixture.ts'
+import { Variation } from '../../support/variation.ts'
+import { CheckedLog, pick, RETENTION_MS, type World } from './checked-log.ts'
+import { REGIONS, readRegionSlowly } from './region-reads.ts'
 
 const TOPICS = ['a', 'b']
 const RESTARTS = 6
@@ -55,12 +55,12 @@ class StorageSimulation implements World {
   #isDiskFailing = false
   #hasShutDown = false
   #failure: unknown
+  private readonly platform: DiskPlatform
+  private readonly hasRegions: boolean
 
-  constructor(
-    seed: number,
-    private readonly platform: DiskPlatform,
-    private readonly hasRegions: boolean,
-  ) {
+  constructor(seed: number, platform: DiskPlatform, hasRegions: boolean) {
+    this.platform = platform
+    this.hasRegions = hasRegions
     this.random = seededRandom(seed)
     this.#machine = new SimulatedMachine(this.random, () => this.#check(), platform)
     this.variation = new Variation(seed)

@@ -1,5 +1,5 @@
 import t from 'tap'
-import { simulateStorage } from './simulation.js'
+import { simulateStorage } from './simulation.ts'
 
 const EXPECTED_EVENTS = [
   'aborted records read',

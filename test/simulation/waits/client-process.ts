@@ -1,11 +1,11 @@
-import type { RequestClient } from '../../../src/client/node-client.js'
-import { SocketConnection } from '../../../src/client/socket-connection.js'
-import { NetworkError } from '../../../src/env/net/network.js'
+import type { RequestClient } from '../../../src/client/node-client.ts'
+import { SocketConnection } from '../../../src/client/socket-connection.ts'
+import { NetworkError } from '../../../src/env/net/network.ts'
 import {
   FindCoordinatorRequest,
   FindCoordinatorResponse,
-} from '../../../src/protocol/schema/find-coordinator.js'
-import { ADDRESS, SESSION_MS, type World } from './world.js'
+} from '../../../src/protocol/schema/find-coordinator.ts'
+import { ADDRESS, SESSION_MS, type World } from './world.ts'
 
 const TIMEOUT_MS = 600_000
 const isJoin = (api: string) => /^(Join|Sync)Group/.test(api)
@@ -40,12 +40,15 @@ export class ClientProcess implements RequestClient {
   readonly #connections = new Map<string, SocketConnection>()
   readonly #known = new Set<SocketConnection>()
   readonly #inFlight = new Set<{ readonly connection: SocketConnection }>()
+  private readonly world: World
+  readonly name: string
+  private readonly settings: ClientSettings
 
-  constructor(
-    private readonly world: World,
-    readonly name: string,
-    private readonly settings: ClientSettings,
-  ) {}
+  constructor(world: World, name: string, settings: ClientSettings) {
+    this.world = world
+    this.name = name
+    this.settings = settings
+  }
 
   /** Whether it has been indistinguishable from an exited process at any time since `sinceMs`. */
   seemedGone(sinceMs: number): boolean {

@@ -1,11 +1,11 @@
 // The text and the severity of each finding, which the generated suites do not check.
 
 import t, { type Test } from 'tap'
-import { Admin } from '../../../src/tools/admin/admin.js'
-import { commitOffsets } from '../../../src/tools/cluster-client/group-offsets.js'
-import { ClientProcess } from './client-process.js'
-import { type Behaviour, ModelConsumer, Truth } from './model-consumer.js'
-import { PARTITIONS, World } from './world.js'
+import { Admin } from '../../../src/tools/admin/admin.ts'
+import { commitOffsets } from '../../../src/tools/cluster-client/group-offsets.ts'
+import { ClientProcess } from './client-process.ts'
+import { type Behaviour, ModelConsumer, Truth } from './model-consumer.ts'
+import { PARTITIONS, World } from './world.ts'
 
 const JAVA: Behaviour = {
   groupId: 'billing',

@@ -2,23 +2,23 @@ import {
   decodeAssignment,
   decodeSubscription,
   encodeVersioned,
-} from '../../../src/protocol/consumer-protocol.js'
-import { ErrorCode } from '../../../src/protocol/errors.js'
+} from '../../../src/protocol/consumer-protocol.ts'
+import { ErrorCode } from '../../../src/protocol/errors.ts'
 import {
   ConsumerGroupHeartbeatRequest,
   ConsumerGroupHeartbeatResponse,
-} from '../../../src/protocol/schema/consumer-group-heartbeat.js'
+} from '../../../src/protocol/schema/consumer-group-heartbeat.ts'
 import {
   ConsumerProtocolAssignment,
   ConsumerProtocolSubscription,
-} from '../../../src/protocol/schema/consumer-protocol.js'
-import { HeartbeatRequest, HeartbeatResponse } from '../../../src/protocol/schema/heartbeat.js'
-import { JoinGroupRequest, JoinGroupResponse } from '../../../src/protocol/schema/join-group.js'
-import { LeaveGroupRequest, LeaveGroupResponse } from '../../../src/protocol/schema/leave-group.js'
-import { SyncGroupRequest, SyncGroupResponse } from '../../../src/protocol/schema/sync-group.js'
-import type { TopicPartition } from '../../../src/protocol/topic-partition.js'
-import type { ClientProcess } from './client-process.js'
-import { PARTITIONS, SESSION_MS } from './world.js'
+} from '../../../src/protocol/schema/consumer-protocol.ts'
+import { HeartbeatRequest, HeartbeatResponse } from '../../../src/protocol/schema/heartbeat.ts'
+import { JoinGroupRequest, JoinGroupResponse } from '../../../src/protocol/schema/join-group.ts'
+import { LeaveGroupRequest, LeaveGroupResponse } from '../../../src/protocol/schema/leave-group.ts'
+import { SyncGroupRequest, SyncGroupResponse } from '../../../src/protocol/schema/sync-group.ts'
+import type { TopicPartition } from '../../../src/protocol/topic-partition.ts'
+import type { ClientProcess } from './client-process.ts'
+import { PARTITIONS, SESSION_MS } from './world.ts'
 
 export const partitionsOf = (topics: readonly string[]): TopicPartition[] =>
   topics.flatMap((topic) =>
@@ -39,8 +39,11 @@ export interface Owner {
 export class Membership {
   memberId = ''
   generationId = -1
+  protected readonly owner: Owner
 
-  constructor(protected readonly owner: Owner) {}
+  constructor(owner: Owner) {
+    this.owner = owner
+  }
 
   /** Sends a heartbeat or joins. @returns whether the next step is due immediately */
   async step(): Promise<boolean> {

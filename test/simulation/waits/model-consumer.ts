@@ -1,17 +1,17 @@
-import { NetworkError } from '../../../src/env/net/network.js'
-import { ErrorCode, KafkaError, requireNone } from '../../../src/protocol/errors.js'
-import { FetchRequest, FetchResponse } from '../../../src/protocol/schema/fetch.js'
+import { NetworkError } from '../../../src/env/net/network.ts'
+import { ErrorCode, KafkaError, requireNone } from '../../../src/protocol/errors.ts'
+import { FetchRequest, FetchResponse } from '../../../src/protocol/schema/fetch.ts'
 import {
   ListOffsetsRequest,
   ListOffsetsResponse,
-} from '../../../src/protocol/schema/list-offsets.js'
-import { MetadataRequest, MetadataResponse } from '../../../src/protocol/schema/metadata.js'
-import { partitionName, type TopicPartition } from '../../../src/protocol/topic-partition.js'
-import { FetchedRecords } from '../../../src/tools/cluster-client/consumer/fetched-records.js'
-import { commitOffsets, fetchOffsets } from '../../../src/tools/cluster-client/group-offsets.js'
-import { ClientProcess, type ClientSettings } from './client-process.js'
-import { MEMBERSHIPS, type Membership, type Owner } from './memberships.js'
-import type { World } from './world.js'
+} from '../../../src/protocol/schema/list-offsets.ts'
+import { MetadataRequest, MetadataResponse } from '../../../src/protocol/schema/metadata.ts'
+import { partitionName, type TopicPartition } from '../../../src/protocol/topic-partition.ts'
+import { FetchedRecords } from '../../../src/tools/cluster-client/consumer/fetched-records.ts'
+import { commitOffsets, fetchOffsets } from '../../../src/tools/cluster-client/group-offsets.ts'
+import { ClientProcess, type ClientSettings } from './client-process.ts'
+import { MEMBERSHIPS, type Membership, type Owner } from './memberships.ts'
+import type { World } from './world.ts'
 
 const BACKOFF_MS = 50
 const TIMESTAMPS = { earliest: -2n, latest: -1n }
@@ -81,14 +81,22 @@ export class ModelConsumer implements Owner {
   #isClosing = false
   /** Whether its latest join followed a reset. */
   #wasRemoved = false
+  private readonly world: World
+  private readonly behaviour: Behaviour
+  readonly topics: readonly string[]
+  private readonly truth: Truth
 
   constructor(
-    private readonly world: World,
+    world: World,
     name: string,
-    private readonly behaviour: Behaviour,
-    readonly topics: readonly string[],
-    private readonly truth: Truth,
+    behaviour: Behaviour,
+    topics: readonly string[],
+    truth: Truth,
   ) {
+    this.world = world
+    this.behaviour = behaviour
+    this.topics = topics
+    this.truth = truth
     this.groupId = behaviour.groupId
     this.process = new ClientProcess(world, name, behaviour)
     this.membership = new MEMBERSHIPS[behaviour.protocol](this)

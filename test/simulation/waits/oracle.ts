@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict'
-import type { TestOptions, TestScope } from '../../../src/index.js'
-import { partitionName, type TopicPartition } from '../../../src/protocol/topic-partition.js'
-import type { ClientProcess } from './client-process.js'
-import { partitionsOf } from './memberships.js'
-import type { Service } from './service.js'
-import { produceInTransaction } from './transactions.js'
-import type { World } from './world.js'
+import type { TestOptions, TestScope } from '../../../src/index.ts'
+import { partitionName, type TopicPartition } from '../../../src/protocol/topic-partition.ts'
+import type { ClientProcess } from './client-process.ts'
+import { partitionsOf } from './memberships.ts'
+import type { Service } from './service.ts'
+import { produceInTransaction } from './transactions.ts'
+import type { World } from './world.ts'
 
 /** The time without disturbances after which a wait times out. */
 const TIMEOUT_MS = 8000
@@ -54,11 +54,12 @@ export class Oracle {
   #survivors: readonly Service[] = []
   /** The warnings of the current test. The broker does not log the same one twice in a row. */
   #reported: string[] = []
+  private readonly world: World
+  private readonly services: readonly Service[]
 
-  constructor(
-    private readonly world: World,
-    private readonly services: readonly Service[],
-  ) {
+  constructor(world: World, services: readonly Service[]) {
+    this.world = world
+    this.services = services
     this.#usesTransactions = world.variation.chance(0.1)
   }
 

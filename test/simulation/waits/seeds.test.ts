@@ -1,7 +1,7 @@
 import t from 'tap'
-import { selectSeeds } from '../../support/seed-ranges.js'
-import { ciOrSoak } from '../../support/soak.js'
-import { simulateSuite } from './simulation.js'
+import { selectSeeds } from '../../support/seed-ranges.ts'
+import { ciOrSoak } from '../../support/soak.ts'
+import { simulateSuite } from './simulation.ts'
 
 const EVENTS = [
   ...['distinct', 'shared', 'null', 'second'].map((each) => `${each} client id`),

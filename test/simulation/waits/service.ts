@@ -1,5 +1,5 @@
-import { type Behaviour, ModelConsumer, Truth } from './model-consumer.js'
-import type { World } from './world.js'
+import { type Behaviour, ModelConsumer, Truth } from './model-consumer.ts'
+import type { World } from './world.ts'
 
 const TOPICS = [['orders'], ['orders'], ['payments'], ['orders', 'payments']]
 
@@ -35,12 +35,18 @@ export class Service {
   isRunning = false
   #runs: Promise<void>[] = []
   #starts = 0
+  private readonly world: World
+  readonly groupId: string
+  private readonly beforeRequest: (consumer: ModelConsumer, api: string) => Promise<void>
 
   constructor(
-    private readonly world: World,
-    readonly groupId: string,
-    private readonly beforeRequest: (consumer: ModelConsumer, api: string) => Promise<void>,
+    world: World,
+    groupId: string,
+    beforeRequest: (consumer: ModelConsumer, api: string) => Promise<void>,
   ) {
+    this.world = world
+    this.groupId = groupId
+    this.beforeRequest = beforeRequest
     this.behaviour = randomBehaviour(world, groupId)
     const first = world.pick(TOPICS)
     const second = world.chance(0.7) ? first : world.pick(TOPICS)

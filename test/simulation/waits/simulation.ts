@@ -1,12 +1,12 @@
 // Generates test suites for an application of model consumers. `Oracle` checks each wait.
-import { commitOffsets } from '../../../src/tools/cluster-client/group-offsets.js'
-import { Variation } from '../../support/variation.js'
-import { ClientProcess } from './client-process.js'
-import { partitionsOf } from './memberships.js'
-import type { ModelConsumer } from './model-consumer.js'
-import { Oracle, SEEDED, type SeedOrigin } from './oracle.js'
-import { Service } from './service.js'
-import { PARTITIONS, SESSION_MS, World } from './world.js'
+import { commitOffsets } from '../../../src/tools/cluster-client/group-offsets.ts'
+import { Variation } from '../../support/variation.ts'
+import { ClientProcess } from './client-process.ts'
+import { partitionsOf } from './memberships.ts'
+import type { ModelConsumer } from './model-consumer.ts'
+import { Oracle, SEEDED, type SeedOrigin } from './oracle.ts'
+import { Service } from './service.ts'
+import { PARTITIONS, SESSION_MS, World } from './world.ts'
 
 const GROUPS = ['billing', 'audit', 'mailer']
 const TESTS = 4
@@ -33,8 +33,10 @@ class Suite {
   #disturbancesLeft = 0
   /** Runs at an arbitrary request, which waits for it. */
   #interruption: (() => Promise<void>) | undefined
+  private readonly world: World
 
-  constructor(private readonly world: World) {
+  constructor(world: World) {
+    this.world = world
     this.#services = GROUPS.slice(0, world.pick([1, 2, 2, 3])).map(
       (groupId) => new Service(world, groupId, (consumer, api) => this.#disturb(consumer, api)),
     )

@@ -16,8 +16,8 @@ import {
 import { connect } from 'node:net'
 import { homedir } from 'node:os'
 import { join } from 'node:path'
-import { freePorts } from '../ports.js'
-import type { Teardown } from '../teardown.js'
+import { freePorts } from '../ports.ts'
+import type { Teardown } from '../teardown.ts'
 
 /**
  * Runs Apache Kafka as a combined broker and controller, and its command-line tools. The jars of each

@@ -1,6 +1,6 @@
 import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
-import { runToolInSharedJvm } from './shared-jvm.js'
+import { runToolInSharedJvm } from './shared-jvm.ts'
 
 const LOG_FILES = /\.log$/
 const INDEX_FILES = /\.(index|timeindex)$/

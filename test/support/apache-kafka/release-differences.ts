@@ -1,22 +1,22 @@
 import { execFileSync } from 'node:child_process'
 import { join } from 'node:path'
-import { brokerConfigs } from '../../../src/metadata/config/broker-configs.js'
-import { clientMetricsConfigs } from '../../../src/metadata/config/client-metrics-configs.js'
-import type { ConfigKey, ConfigTable } from '../../../src/metadata/config/config-def.js'
-import { groupConfigs } from '../../../src/metadata/config/group-configs.js'
-import { javaDouble } from '../../../src/metadata/config/java-text.js'
-import { type TopicConfigName, topicConfigSynonyms } from '../../../src/metadata/config/synonyms.js'
-import { topicConfigs } from '../../../src/metadata/config/topic-configs.js'
-import { isReadOnly } from '../../../src/metadata/config/update-mode.js'
-import { METADATA_VERSION, supportedFeatures } from '../../../src/metadata/features.js'
+import { brokerConfigs } from '../../../src/metadata/config/broker-configs.ts'
+import { clientMetricsConfigs } from '../../../src/metadata/config/client-metrics-configs.ts'
+import type { ConfigKey, ConfigTable } from '../../../src/metadata/config/config-def.ts'
+import { groupConfigs } from '../../../src/metadata/config/group-configs.ts'
+import { javaDouble } from '../../../src/metadata/config/java-text.ts'
+import { type TopicConfigName, topicConfigSynonyms } from '../../../src/metadata/config/synonyms.ts'
+import { topicConfigs } from '../../../src/metadata/config/topic-configs.ts'
+import { isReadOnly } from '../../../src/metadata/config/update-mode.ts'
+import { METADATA_VERSION, supportedFeatures } from '../../../src/metadata/features.ts'
 import {
   defaultLevels,
   productionVersions,
   requiredMetadataVersion,
-} from '../../../src/metadata/metadata-versions.js'
-import { ErrorCode } from '../../../src/protocol/errors.js'
-import { apacheKafkaHome, shortLivedJvmFlags } from './apache-kafka.js'
-import { type Facts, kafkaSchemaFacts, type Schema, samsaSchemaFacts } from './schema-facts.js'
+} from '../../../src/metadata/metadata-versions.ts'
+import { ErrorCode } from '../../../src/protocol/errors.ts'
+import { apacheKafkaHome, shortLivedJvmFlags } from './apache-kafka.ts'
+import { type Facts, kafkaSchemaFacts, type Schema, samsaSchemaFacts } from './schema-facts.ts'
 
 interface Setting {
   readonly type: string

@@ -1,7 +1,7 @@
-import { apis } from '../../../src/protocol/apis.js'
-import { type Fields, structFields, type WireType } from '../../../src/protocol/codec/field.js'
-import { parseVersions, type Versions } from '../../../src/protocol/codec/versions.js'
-import { allMessages, ownFieldName, WITHOUT_SCHEMA } from '../protocol/all-messages.js'
+import { apis } from '../../../src/protocol/apis.ts'
+import { type Fields, structFields, type WireType } from '../../../src/protocol/codec/field.ts'
+import { parseVersions, type Versions } from '../../../src/protocol/codec/versions.ts'
+import { allMessages, ownFieldName, WITHOUT_SCHEMA } from '../protocol/all-messages.ts'
 
 /** Descriptions by name. Equal definitions have equal descriptions. */
 export type Facts = Readonly<Record<string, string>>

@@ -8,7 +8,7 @@ import {
   type Tool,
   type ToolResult,
   tools,
-} from './apache-kafka.js'
+} from './apache-kafka.ts'
 
 const PROGRAM = 'test/support/apache-kafka/RunTools.java'
 

@@ -1,7 +1,7 @@
 import { chmodSync, mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { MAIN } from '../samsa-command.js'
-import { java, shortLivedJvmFlags, tools } from './apache-kafka.js'
+import { MAIN } from '../samsa-command.ts'
+import { java, shortLivedJvmFlags, tools } from './apache-kafka.ts'
 
 const HEAP = '350m'
 

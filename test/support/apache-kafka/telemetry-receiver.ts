@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process'
 import { writeFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
-import { apacheKafkaHome } from './apache-kafka.js'
+import { apacheKafkaHome } from './apache-kafka.ts'
 
 /** The class to list in `metric.reporters`. */
 export const TELEMETRY_RECEIVER = 'TelemetryReceiver'

@@ -2,9 +2,9 @@ import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { freePorts } from '../ports.js'
-import { type Teardown, temporaryDirectory } from '../teardown.js'
-import { java, shortLivedJvmFlags, useApacheKafka } from './apache-kafka.js'
+import { freePorts } from '../ports.ts'
+import { type Teardown, temporaryDirectory } from '../teardown.ts'
+import { java, shortLivedJvmFlags, useApacheKafka } from './apache-kafka.ts'
 
 /** The last release that supports ZooKeeper. */
 const RELEASE = '3.9.1'

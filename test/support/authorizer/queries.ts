@@ -1,6 +1,6 @@
-import { type Random, seededRandom } from '../../../src/env/random.js'
-import type { Acl } from '../../../src/metadata/acl-index.js'
-import { AclOperation, ResourceType } from '../../../src/security/authorizer.js'
+import { type Random, seededRandom } from '../../../src/env/random.ts'
+import type { Acl } from '../../../src/metadata/acl-index.ts'
+import { AclOperation, ResourceType } from '../../../src/security/authorizer.ts'
 
 /** An authorization query. A null `name` means any resource of the type. */
 export interface Query {

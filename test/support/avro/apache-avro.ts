@@ -1,7 +1,7 @@
 import { join } from 'node:path'
-import { avro } from '../../../src/tools/schema-registry/avro/index.js'
-import { run } from '../run.js'
-import type { Pair, Source } from './schemas.js'
+import { avro } from '../../../src/tools/schema-registry/avro/index.ts'
+import { run } from '../run.ts'
+import type { Pair, Source } from './schemas.ts'
 
 const TIMEOUT_MS = 600_000
 

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs'
-import type { Verdict } from './apache-avro.js'
-import type { Pair } from './schemas.js'
+import type { Verdict } from './apache-avro.ts'
+import type { Pair } from './schemas.ts'
 
 export interface Recorded {
   readonly pair: Pair

@@ -1,4 +1,4 @@
-import { type Random, seededRandom } from '../../../src/env/random.js'
+import { type Random, seededRandom } from '../../../src/env/random.ts'
 
 export interface Source {
   readonly schema: string

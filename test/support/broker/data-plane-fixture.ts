@@ -1,36 +1,36 @@
-import type { DirectoryAssignment } from '../../../src/broker/cluster/directory-assignments.js'
-import { DynamicBrokerConfig } from '../../../src/broker/config/dynamic-broker-config.js'
-import { newFetchSessions } from '../../../src/broker/fetch/fetch-session-cache.js'
-import type { Partition, ProduceCallback } from '../../../src/broker/partition.js'
-import { ReplicaManager } from '../../../src/broker/replica-manager.js'
-import { AlterPartitionManager } from '../../../src/broker/replication/alter-partition-manager.js'
-import { moveLimits } from '../../../src/broker/replication/log-moves.js'
-import { AddPartitionsToTxnManager } from '../../../src/broker/transactions/add-partitions-to-txn-manager.js'
-import { TransactionCoordinators } from '../../../src/broker/transactions/transaction-coordinators.js'
-import type { DiskError, DiskFile } from '../../../src/env/disk/disk.js'
-import { MemoryDisk } from '../../../src/env/disk/memory-disk.js'
-import { silentLogger } from '../../../src/env/logger.js'
-import { type Random, randomUuid, seededRandom } from '../../../src/env/random.js'
-import { inlineExecutor } from '../../../src/env/threads/executor.js'
-import type { Clocks } from '../../../src/env/time/clock.js'
-import { ConfigResourceType } from '../../../src/metadata/config/resource.js'
-import type { MetadataPublisher } from '../../../src/metadata/loader.js'
-import { MetadataState } from '../../../src/metadata/metadata-state.js'
-import { NO_LEADER_CHANGE } from '../../../src/metadata/partition-record.js'
-import type { MetadataRecord } from '../../../src/metadata/record.js'
+import type { DirectoryAssignment } from '../../../src/broker/cluster/directory-assignments.ts'
+import { DynamicBrokerConfig } from '../../../src/broker/config/dynamic-broker-config.ts'
+import { newFetchSessions } from '../../../src/broker/fetch/fetch-session-cache.ts'
+import type { Partition, ProduceCallback } from '../../../src/broker/partition.ts'
+import { ReplicaManager } from '../../../src/broker/replica-manager.ts'
+import { AlterPartitionManager } from '../../../src/broker/replication/alter-partition-manager.ts'
+import { moveLimits } from '../../../src/broker/replication/log-moves.ts'
+import { AddPartitionsToTxnManager } from '../../../src/broker/transactions/add-partitions-to-txn-manager.ts'
+import { TransactionCoordinators } from '../../../src/broker/transactions/transaction-coordinators.ts'
+import type { DiskError, DiskFile } from '../../../src/env/disk/disk.ts'
+import { MemoryDisk } from '../../../src/env/disk/memory-disk.ts'
+import { silentLogger } from '../../../src/env/logger.ts'
+import { type Random, randomUuid, seededRandom } from '../../../src/env/random.ts'
+import { inlineExecutor } from '../../../src/env/threads/executor.ts'
+import type { Clocks } from '../../../src/env/time/clock.ts'
+import { ConfigResourceType } from '../../../src/metadata/config/resource.ts'
+import type { MetadataPublisher } from '../../../src/metadata/loader.ts'
+import { MetadataState } from '../../../src/metadata/metadata-state.ts'
+import { NO_LEADER_CHANGE } from '../../../src/metadata/partition-record.ts'
+import type { MetadataRecord } from '../../../src/metadata/record.ts'
 import {
   type Handler,
   type HandlerResponse,
   type Peer,
   PooledResponse,
   type RequestContext,
-} from '../../../src/network/handler.js'
-import { decode, encodeToBuffer } from '../../../src/protocol/codec/index.js'
-import { ErrorCode, KafkaError } from '../../../src/protocol/errors.js'
-import { allowEverything } from '../../../src/security/authorizer.js'
-import type { LogManager } from '../../../src/storage/directories/log-manager.js'
-import type { PreparedBatch } from '../../../src/storage/validation/batch-preparation.js'
-import { validateRequest } from '../../../src/storage/validation/log-validator.js'
+} from '../../../src/network/handler.ts'
+import { decode, encodeToBuffer } from '../../../src/protocol/codec/index.ts'
+import { ErrorCode, KafkaError } from '../../../src/protocol/errors.ts'
+import { allowEverything } from '../../../src/security/authorizer.ts'
+import type { LogManager } from '../../../src/storage/directories/log-manager.ts'
+import type { PreparedBatch } from '../../../src/storage/validation/batch-preparation.ts'
+import { validateRequest } from '../../../src/storage/validation/log-validator.ts'
 import {
   ManualClock,
   MEGABYTE,
@@ -38,9 +38,9 @@ import {
   manualClocks,
   startManager,
   verify,
-} from '../storage/storage-fixture.js'
-import type { Teardown } from '../teardown.js'
-import { FakeTransactionCoordinator } from './fake-transaction-coordinator.js'
+} from '../storage/storage-fixture.ts'
+import type { Teardown } from '../teardown.ts'
+import { FakeTransactionCoordinator } from './fake-transaction-coordinator.ts'
 
 export const NODE_ID = 1
 const LISTENER = 'PLAINTEXT'
@@ -107,14 +107,22 @@ export class DataPlane {
   readonly partitionsToTxn: AddPartitionsToTxnManager
   /** The receivers of metadata updates, in order. */
   readonly publishers: MetadataPublisher[]
+  readonly clock: ManualClock
+  readonly clocks: Clocks
+  readonly disk: MemoryDisk
+  readonly logs: LogManager
 
   private constructor(
-    readonly clock: ManualClock,
-    readonly clocks: Clocks,
-    readonly disk: MemoryDisk,
-    readonly logs: LogManager,
+    clock: ManualClock,
+    clocks: Clocks,
+    disk: MemoryDisk,
+    logs: LogManager,
     properties: Readonly<Record<string, string>>,
   ) {
+    this.clock = clock
+    this.clocks = clocks
+    this.disk = disk
+    this.logs = logs
     this.config = new DynamicBrokerConfig(
       new Map([
         ['node.id', String(NODE_ID)],

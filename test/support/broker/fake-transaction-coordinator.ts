@@ -1,10 +1,10 @@
-import type { TransactionPartitions } from '../../../src/broker/transactions/transaction-coordinators.js'
-import type { Input } from '../../../src/protocol/codec/index.js'
-import { ErrorCode } from '../../../src/protocol/errors.js'
+import type { TransactionPartitions } from '../../../src/broker/transactions/transaction-coordinators.ts'
+import type { Input } from '../../../src/protocol/codec/index.ts'
+import { ErrorCode } from '../../../src/protocol/errors.ts'
 import type {
   AddPartitionsToTxnRequest,
   AddPartitionsToTxnResponse,
-} from '../../../src/protocol/schema/add-partitions-to-txn.js'
+} from '../../../src/protocol/schema/add-partitions-to-txn.ts'
 
 /** A transaction coordinator with scripted responses. */
 export class FakeTransactionCoordinator implements TransactionPartitions {

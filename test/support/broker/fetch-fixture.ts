@@ -1,10 +1,10 @@
-import { fetch } from '../../../src/broker/api/fetch.js'
-import type { Handler } from '../../../src/network/handler.js'
-import { batchSize } from '../../../src/protocol/records/batch.js'
-import { buildBatch } from '../../../src/protocol/records/builder.js'
-import { recordsOf } from '../../../src/protocol/records/record.js'
-import type { Teardown } from '../teardown.js'
-import { type Body, DataPlane } from './data-plane-fixture.js'
+import { fetch } from '../../../src/broker/api/fetch.ts'
+import type { Handler } from '../../../src/network/handler.ts'
+import { batchSize } from '../../../src/protocol/records/batch.ts'
+import { buildBatch } from '../../../src/protocol/records/builder.ts'
+import { recordsOf } from '../../../src/protocol/records/record.ts'
+import type { Teardown } from '../teardown.ts'
+import { type Body, DataPlane } from './data-plane-fixture.ts'
 
 /** The Fetch version of the tests. */
 export const VERSION = 17

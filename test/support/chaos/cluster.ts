@@ -2,17 +2,17 @@ import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { closeSync, mkdirSync, openSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import type { NetworkAddress } from '../../../src/env/net/network.js'
-import { systemNetwork } from '../../../src/env/net/node-network.js'
-import { type Random, seededRandom } from '../../../src/env/random.js'
-import { type Clock, systemClock } from '../../../src/env/time/clock.js'
-import { launchApacheKafka } from '../apache-kafka/apache-kafka.js'
-import type { ClientEnvironment } from '../cluster/client.js'
-import { FAST_FAILOVER_CONFIG, type Roles } from '../cluster/node-config.js'
-import { freePort } from '../ports.js'
-import { MAIN } from '../samsa-command.js'
-import { Network, nodeName } from './network.js'
-import type { Timeline } from './timeline.js'
+import type { NetworkAddress } from '../../../src/env/net/network.ts'
+import { systemNetwork } from '../../../src/env/net/node-network.ts'
+import { type Random, seededRandom } from '../../../src/env/random.ts'
+import { type Clock, systemClock } from '../../../src/env/time/clock.ts'
+import { launchApacheKafka } from '../apache-kafka/apache-kafka.ts'
+import type { ClientEnvironment } from '../cluster/client.ts'
+import { FAST_FAILOVER_CONFIG, type Roles } from '../cluster/node-config.ts'
+import { freePort } from '../ports.ts'
+import { MAIN } from '../samsa-command.ts'
+import { Network, nodeName } from './network.ts'
+import type { Timeline } from './timeline.ts'
 
 const HOST = '127.0.0.1'
 const CLUSTER_ID = 'c2Ftc2EtdGVzdC1jbHVzdA'
@@ -36,22 +36,34 @@ export class Cluster implements ClientEnvironment {
   readonly nodes: readonly Node[]
   #isClosed = false
   readonly #brokerPorts = new Map<number, number>()
+  private readonly options: {
+    readonly seed: number
+    /** The roles of each node, starting with node 1. */
+    readonly roles: readonly Roles[]
+    /** The directory for data and logs. */
+    readonly directory: string
+    readonly timeline: Timeline
+    readonly isApacheKafka: boolean
+    /** Additional settings for every node. */
+    readonly properties?: Node['properties']
+    /** Called when a node exits unexpectedly. */
+    readonly onFailure: (error: Error) => void
+  }
 
-  constructor(
-    private readonly options: {
-      readonly seed: number
-      /** The roles of each node, starting with node 1. */
-      readonly roles: readonly Roles[]
-      /** The directory for data and logs. */
-      readonly directory: string
-      readonly timeline: Timeline
-      readonly isApacheKafka: boolean
-      /** Additional settings for every node. */
-      readonly properties?: Node['properties']
-      /** Called when a node exits unexpectedly. */
-      readonly onFailure: (error: Error) => void
-    },
-  ) {
+  constructor(options: {
+    readonly seed: number
+    /** The roles of each node, starting with node 1. */
+    readonly roles: readonly Roles[]
+    /** The directory for data and logs. */
+    readonly directory: string
+    readonly timeline: Timeline
+    readonly isApacheKafka: boolean
+    /** Additional settings for every node. */
+    readonly properties?: Node['properties']
+    /** Called when a node exits unexpectedly. */
+    readonly onFailure: (error: Error) => void
+  }) {
+    this.options = options
     this.random = seededRandom(options.seed)
     const { directory, isApacheKafka } = options
     this.nodes = options.roles.map((_, index) => {
@@ -133,13 +145,22 @@ export class Node {
   properties: Readonly<Record<string, string | number>> = {}
   #process: ChildProcess | undefined
   #isStopping = false
+  readonly id: number
+  private readonly directory: string
+  private readonly isApacheKafka: boolean
+  private readonly onFailure: (error: Error) => void
 
   constructor(
-    readonly id: number,
-    private readonly directory: string,
-    private readonly isApacheKafka: boolean,
-    private readonly onFailure: (error: Error) => void,
-  ) {}
+    id: number,
+    directory: string,
+    isApacheKafka: boolean,
+    onFailure: (error: Error) => void,
+  ) {
+    this.id = id
+    this.directory = directory
+    this.isApacheKafka = isApacheKafka
+    this.onFailure = onFailure
+  }
 
   get dataDirectory(): string {
     return join(this.directory, 'data')

@@ -85,14 +85,18 @@ class Connection {
   #nodeSocket: Socket | undefined
   #forwardsRequests = false
   #forwardsResponses = false
+  private readonly clientSocket: Socket
+  private readonly firstRequest: Buffer
+  private readonly port: number
+  readonly from: string
+  readonly to: string
 
-  constructor(
-    private readonly clientSocket: Socket,
-    private readonly firstRequest: Buffer,
-    private readonly port: number,
-    readonly from: string,
-    readonly to: string,
-  ) {
+  constructor(clientSocket: Socket, firstRequest: Buffer, port: number, from: string, to: string) {
+    this.clientSocket = clientSocket
+    this.firstRequest = firstRequest
+    this.port = port
+    this.from = from
+    this.to = to
     clientSocket.pause()
     clientSocket.on('error', () => this.destroy())
     clientSocket.once('close', () => {

@@ -18,8 +18,11 @@ export interface Explanation {
 /** A timestamped log of faults and client events. */
 export class Timeline {
   #pending: string[] = []
+  readonly path: string
 
-  constructor(readonly path: string) {}
+  constructor(path: string) {
+    this.path = path
+  }
 
   add(text: string): void {
     this.#pending.push(`${new Date().toISOString()} ${text}\n`)

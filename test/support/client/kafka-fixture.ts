@@ -5,14 +5,14 @@ import {
   type RunningCluster,
   startBroker,
   startCluster,
-} from '../../../src/index.js'
-import { TopicRecords } from '../../../src/tools/admin/inspect/topic-records.js'
-import { type RecordModel, recordModel } from '../../../src/tools/admin/models.js'
-import { partitionViews } from '../../../src/tools/admin/partitions.js'
-import { LazyConnections } from '../../../src/tools/cli/context/connections.js'
-import type { KafkaOperations } from '../../../src/tools/cli/context/kafka-operations.js'
-import type { Teardown } from '../teardown.js'
-import { until } from '../until.js'
+} from '../../../src/index.ts'
+import { TopicRecords } from '../../../src/tools/admin/inspect/topic-records.ts'
+import { type RecordModel, recordModel } from '../../../src/tools/admin/models.ts'
+import { partitionViews } from '../../../src/tools/admin/partitions.ts'
+import { LazyConnections } from '../../../src/tools/cli/context/connections.ts'
+import type { KafkaOperations } from '../../../src/tools/cli/context/kafka-operations.ts'
+import type { Teardown } from '../teardown.ts'
+import { until } from '../until.ts'
 
 /** Starts a broker and a network client for it. */
 export async function startKafka(

@@ -1,6 +1,6 @@
 import type { Message } from 'kafkajs'
-import type { RunningBroker } from '../../../src/index.js'
-import { clientOf, producerOf } from './kafkajs.js'
+import type { RunningBroker } from '../../../src/index.ts'
+import { clientOf, producerOf } from './kafkajs.ts'
 
 export async function send(
   broker: RunningBroker,

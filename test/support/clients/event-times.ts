@@ -1,4 +1,4 @@
-import { clientOf, producerOf } from './kafkajs.js'
+import { clientOf, producerOf } from './kafkajs.ts'
 
 export const START_MS = Date.parse('2026-01-15T10:00:00Z')
 export const minute = (n: number): number => START_MS + n * 60_000

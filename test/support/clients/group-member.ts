@@ -1,8 +1,8 @@
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { createInterface } from 'node:readline'
-import type { Teardown } from '../teardown.js'
-import { kill } from './java.js'
+import type { Teardown } from '../teardown.ts'
+import { kill } from './java.ts'
 
 const LEAVE_TIMEOUT_MS = 30_000
 
@@ -26,12 +26,12 @@ export class Member {
   readonly read: string[] = []
   readonly #child: ChildProcess
   #diagnostics = ''
+  readonly name: string
+  readonly kind: MemberCommand
 
-  constructor(
-    t: Teardown,
-    readonly name: string,
-    readonly kind: MemberCommand,
-  ) {
+  constructor(t: Teardown, name: string, kind: MemberCommand) {
+    this.name = name
+    this.kind = kind
     this.#child = spawn(kind.command, kind.args, { stdio: ['pipe', 'pipe', 'pipe'] })
     this.#child.stdin!.on('error', () => {})
     createInterface({ input: this.#child.stdout! }).on('line', (line) => this.#onLine(line))

@@ -3,9 +3,9 @@ import { once } from 'node:events'
 import { readdir } from 'node:fs/promises'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
-import { shortLivedJvmFlags } from '../apache-kafka/apache-kafka.js'
-import { run } from '../run.js'
-import { type Teardown, temporaryDirectory } from '../teardown.js'
+import { shortLivedJvmFlags } from '../apache-kafka/apache-kafka.ts'
+import { run } from '../run.ts'
+import { type Teardown, temporaryDirectory } from '../teardown.ts'
 
 const SOURCES = 'test/compat/java-client'
 const COMPILE_TIMEOUT_MS = 120_000

@@ -7,7 +7,7 @@ import {
   logLevel,
   Partitioners,
 } from 'kafkajs'
-import { until } from '../until.js'
+import { until } from '../until.ts'
 
 export function clientOf(bootstrap: string, retries = 5): Kafka {
   return new Kafka({

@@ -1,11 +1,11 @@
-import { ErrorCode } from '../../../src/protocol/errors.js'
-import { HeartbeatRequest, HeartbeatResponse } from '../../../src/protocol/schema/heartbeat.js'
-import { JoinGroupRequest, JoinGroupResponse } from '../../../src/protocol/schema/join-group.js'
-import { LeaveGroupRequest, LeaveGroupResponse } from '../../../src/protocol/schema/leave-group.js'
-import { SyncGroupRequest, SyncGroupResponse } from '../../../src/protocol/schema/sync-group.js'
-import type { Client } from './client.js'
-import { Coordinator, KeyType } from './coordinator.js'
-import type { GroupMember, Membership } from './group-member.js'
+import { ErrorCode } from '../../../src/protocol/errors.ts'
+import { HeartbeatRequest, HeartbeatResponse } from '../../../src/protocol/schema/heartbeat.ts'
+import { JoinGroupRequest, JoinGroupResponse } from '../../../src/protocol/schema/join-group.ts'
+import { LeaveGroupRequest, LeaveGroupResponse } from '../../../src/protocol/schema/leave-group.ts'
+import { SyncGroupRequest, SyncGroupResponse } from '../../../src/protocol/schema/sync-group.ts'
+import type { Client } from './client.ts'
+import { Coordinator, KeyType } from './coordinator.ts'
+import type { GroupMember, Membership } from './group-member.ts'
 
 const PROTOCOL = { protocolType: 'consumer', protocolName: 'roundrobin' }
 
@@ -13,13 +13,15 @@ const PROTOCOL = { protocolType: 'consumer', protocolName: 'roundrobin' }
 export class ClassicMember implements GroupMember {
   readonly coordinator: Coordinator
   #memberId = ''
+  private readonly client: Client
+  private readonly groupId: string
+  /** The number of partitions to assign. */
+  private readonly partitions: number
 
-  constructor(
-    private readonly client: Client,
-    private readonly groupId: string,
-    /** The number of partitions to assign. */
-    private readonly partitions: number,
-  ) {
+  constructor(client: Client, groupId: string, partitions: number) {
+    this.client = client
+    this.groupId = groupId
+    this.partitions = partitions
     this.coordinator = new Coordinator(client, KeyType.GROUP, groupId)
   }
 

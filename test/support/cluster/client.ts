@@ -1,15 +1,15 @@
-import { LATEST_VERSION } from '../../../src/client/node-client.js'
-import { NodeClients } from '../../../src/client/node-clients.js'
-import { type Network, type NetworkAddress, NetworkError } from '../../../src/env/net/network.js'
-import type { Random } from '../../../src/env/random.js'
-import type { Clock } from '../../../src/env/time/clock.js'
-import type { Message } from '../../../src/protocol/codec/index.js'
-import { ErrorCode, errorName } from '../../../src/protocol/errors.js'
+import { LATEST_VERSION } from '../../../src/client/node-client.ts'
+import { NodeClients } from '../../../src/client/node-clients.ts'
+import { type Network, type NetworkAddress, NetworkError } from '../../../src/env/net/network.ts'
+import type { Random } from '../../../src/env/random.ts'
+import type { Clock } from '../../../src/env/time/clock.ts'
+import type { Message } from '../../../src/protocol/codec/index.ts'
+import { ErrorCode, errorName } from '../../../src/protocol/errors.ts'
 import {
   CreateTopicsRequest,
   CreateTopicsResponse,
-} from '../../../src/protocol/schema/create-topics.js'
-import { MetadataRequest, MetadataResponse } from '../../../src/protocol/schema/metadata.js'
+} from '../../../src/protocol/schema/create-topics.ts'
+import { MetadataRequest, MetadataResponse } from '../../../src/protocol/schema/metadata.ts'
 
 const REQUEST_TIMEOUT_MS = 4_000
 const RETRY_MS = 100
@@ -47,11 +47,12 @@ export class Client {
   readonly #topics = new Map<string, Topic>()
   /** The latest leader epoch of each partition. */
   readonly #leaderEpochs = new Map<string, number>()
+  private readonly environment: ClientEnvironment
+  readonly name: string
 
-  constructor(
-    private readonly environment: ClientEnvironment,
-    readonly name: string,
-  ) {
+  constructor(environment: ClientEnvironment, name: string) {
+    this.environment = environment
+    this.name = name
     this.random = environment.fork()
     this.timeoutMs = environment.requestTimeoutMs ?? REQUEST_TIMEOUT_MS
     this.#clients = new NodeClients({

@@ -2,21 +2,24 @@ import {
   baseOffset,
   nextOffset,
   partitionLeaderEpoch,
-} from '../../../src/protocol/records/index.js'
-import { assertInvariant } from '../broken-invariant.js'
+} from '../../../src/protocol/records/index.ts'
+import { assertInvariant } from '../broken-invariant.ts'
 
 /** Every batch committed in one partition, as held by the first replica that reported it. */
 export class CommittedLog {
   readonly #batches = new Map<number, Buffer>()
   #endOffset = 0
+  readonly name: string
+  /** Receives each batch once, in order. */
+  private readonly onCommitted: (batch: Buffer) => void
+  /** Whether a snapshot may replace committed batches before they were observed on any replica. */
+  private readonly hasSnapshots
 
-  constructor(
-    readonly name: string,
-    /** Receives each batch once, in order. */
-    private readonly onCommitted: (batch: Buffer) => void,
-    /** Whether a snapshot may replace committed batches before they were observed on any replica. */
-    private readonly hasSnapshots = false,
-  ) {}
+  constructor(name: string, onCommitted: (batch: Buffer) => void, hasSnapshots = false) {
+    this.name = name
+    this.onCommitted = onCommitted
+    this.hasSnapshots = hasSnapshots
+  }
 
   get endOffset(): number {
     return this.#endOffset

@@ -1,12 +1,12 @@
-import { randomUuid } from '../../../src/env/random.js'
-import { ErrorCode } from '../../../src/protocol/errors.js'
+import { randomUuid } from '../../../src/env/random.ts'
+import { ErrorCode } from '../../../src/protocol/errors.ts'
 import {
   ConsumerGroupHeartbeatRequest,
   ConsumerGroupHeartbeatResponse,
-} from '../../../src/protocol/schema/consumer-group-heartbeat.js'
-import { type Client, succeeded } from './client.js'
-import { Coordinator, KeyType } from './coordinator.js'
-import { type GroupMember, MEMBER_FENCED, type Membership } from './group-member.js'
+} from '../../../src/protocol/schema/consumer-group-heartbeat.ts'
+import { type Client, succeeded } from './client.ts'
+import { Coordinator, KeyType } from './coordinator.ts'
+import { type GroupMember, MEMBER_FENCED, type Membership } from './group-member.ts'
 
 const JOIN_EPOCH = 0
 const LEAVE_EPOCH = -1
@@ -25,12 +25,14 @@ export class ConsumerMember implements GroupMember {
   #owned: Assignment = []
   /** Whether the coordinator may lack the subscription or the owned partitions. */
   #needsFullRequest = true
+  private readonly client: Client
+  private readonly groupId: string
+  private readonly topic: string
 
-  constructor(
-    private readonly client: Client,
-    private readonly groupId: string,
-    private readonly topic: string,
-  ) {
+  constructor(client: Client, groupId: string, topic: string) {
+    this.client = client
+    this.groupId = groupId
+    this.topic = topic
     this.coordinator = new Coordinator(client, KeyType.GROUP, groupId)
     this.#memberId = `${client.name}-${randomUuid(client.random)}`
     this.#assignor = client.pick(['uniform', 'range'])

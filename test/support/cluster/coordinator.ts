@@ -1,10 +1,10 @@
-import type { Message } from '../../../src/protocol/codec/index.js'
-import { ErrorCode } from '../../../src/protocol/errors.js'
+import type { Message } from '../../../src/protocol/codec/index.ts'
+import { ErrorCode } from '../../../src/protocol/errors.ts'
 import {
   FindCoordinatorRequest,
   FindCoordinatorResponse,
-} from '../../../src/protocol/schema/find-coordinator.js'
-import type { Client } from './client.js'
+} from '../../../src/protocol/schema/find-coordinator.ts'
+import type { Client } from './client.ts'
 
 export const KeyType = { GROUP: 0, TRANSACTION: 1 } as const
 
@@ -16,12 +16,15 @@ const WRONG_COORDINATOR: ReadonlySet<number> = new Set([
 /** Finds the coordinator of a group or transactional id, and sends requests to it. */
 export class Coordinator {
   #nodeId: number | undefined
+  private readonly client: Client
+  private readonly keyType: number
+  private readonly key: string
 
-  constructor(
-    private readonly client: Client,
-    private readonly keyType: number,
-    private readonly key: string,
-  ) {}
+  constructor(client: Client, keyType: number, key: string) {
+    this.client = client
+    this.keyType = keyType
+    this.key = key
+  }
 
   /**
    * Sends a request. Returns undefined if there is no response or the node is not the coordinator.

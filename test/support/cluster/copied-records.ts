@@ -4,8 +4,8 @@ import {
   isControl,
   producerId,
   recordsOf,
-} from '../../../src/protocol/records/index.js'
-import { assertInvariant } from '../broken-invariant.js'
+} from '../../../src/protocol/records/index.ts'
+import { assertInvariant } from '../broken-invariant.ts'
 
 interface Batch {
   readonly producer: number

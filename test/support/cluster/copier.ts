@@ -1,16 +1,16 @@
-import { ErrorCode, errorName } from '../../../src/protocol/errors.js'
-import { batchesOf, recordsOf } from '../../../src/protocol/records/index.js'
-import { FetchRequest, FetchResponse } from '../../../src/protocol/schema/fetch.js'
+import { ErrorCode, errorName } from '../../../src/protocol/errors.ts'
+import { batchesOf, recordsOf } from '../../../src/protocol/records/index.ts'
+import { FetchRequest, FetchResponse } from '../../../src/protocol/schema/fetch.ts'
 import {
   OffsetFetchRequest,
   OffsetFetchResponse,
-} from '../../../src/protocol/schema/offset-fetch.js'
-import { ClassicMember } from './classic-member.js'
-import type { Client } from './client.js'
-import { ConsumerMember } from './consumer-member.js'
-import type { CopiedRecords } from './copied-records.js'
-import type { GroupMember, GroupProtocol, Membership } from './group-member.js'
-import { Transactions } from './transactions.js'
+} from '../../../src/protocol/schema/offset-fetch.ts'
+import { ClassicMember } from './classic-member.ts'
+import type { Client } from './client.ts'
+import { ConsumerMember } from './consumer-member.ts'
+import type { CopiedRecords } from './copied-records.ts'
+import type { GroupMember, GroupProtocol, Membership } from './group-member.ts'
+import { Transactions } from './transactions.ts'
 
 const MAX_WAIT_MS = 200
 const READ_COMMITTED = 1
@@ -39,8 +39,10 @@ export class Copier {
   readonly #transactions: Transactions
   /** The next offset to read in each partition. */
   readonly #positions = new Map<number, number>()
+  private readonly options: CopierOptions
 
-  constructor(private readonly options: CopierOptions) {
+  constructor(options: CopierOptions) {
+    this.options = options
     const { client, groupId, partitions } = options
     this.#member =
       options.groupProtocol === 'classic'

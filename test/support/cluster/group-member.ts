@@ -1,6 +1,6 @@
-import { ErrorCode } from '../../../src/protocol/errors.js'
-import type { OffsetCommitValue } from '../../../src/protocol/schema/group-records.js'
-import type { Coordinator } from './coordinator.js'
+import { ErrorCode } from '../../../src/protocol/errors.ts'
+import type { OffsetCommitValue } from '../../../src/protocol/schema/group-records.ts'
+import type { Coordinator } from './coordinator.ts'
 
 export type GroupProtocol = 'classic' | 'consumer'
 

@@ -1,13 +1,13 @@
-import { ErrorCode, errorName } from '../../../src/protocol/errors.js'
+import { ErrorCode, errorName } from '../../../src/protocol/errors.ts'
 import {
   AlterPartitionReassignmentsRequest,
   AlterPartitionReassignmentsResponse,
-} from '../../../src/protocol/schema/alter-partition-reassignments.js'
+} from '../../../src/protocol/schema/alter-partition-reassignments.ts'
 import {
   ElectLeadersRequest,
   ElectLeadersResponse,
-} from '../../../src/protocol/schema/elect-leaders.js'
-import type { Client } from './client.js'
+} from '../../../src/protocol/schema/elect-leaders.ts'
+import type { Client } from './client.ts'
 
 const PREFERRED = 0
 
@@ -20,14 +20,23 @@ export interface TopicPartition {
 export class Operator {
   #isStopped = false
   #wake = (): void => {}
+  private readonly client: Client
+  private readonly brokerIds: readonly number[]
+  private readonly partitions: readonly TopicPartition[]
+  /** The mean pause between operations. */
+  private readonly pauseMs: number
 
   constructor(
-    private readonly client: Client,
-    private readonly brokerIds: readonly number[],
-    private readonly partitions: readonly TopicPartition[],
-    /** The mean pause between operations. */
-    private readonly pauseMs: number,
-  ) {}
+    client: Client,
+    brokerIds: readonly number[],
+    partitions: readonly TopicPartition[],
+    pauseMs: number,
+  ) {
+    this.client = client
+    this.brokerIds = brokerIds
+    this.partitions = partitions
+    this.pauseMs = pauseMs
+  }
 
   stop(): void {
     this.#isStopped = true

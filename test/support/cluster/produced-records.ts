@@ -1,5 +1,5 @@
-import { recordsOf } from '../../../src/protocol/records/index.js'
-import { assertInvariant } from '../broken-invariant.js'
+import { recordsOf } from '../../../src/protocol/records/index.ts'
+import { assertInvariant } from '../broken-invariant.ts'
 
 /** A batch that was acknowledged to a producer. */
 interface Acknowledged {

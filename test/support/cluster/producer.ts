@@ -1,12 +1,12 @@
-import { errorName } from '../../../src/protocol/errors.js'
-import { buildBatch, NO_PRODUCER_ID } from '../../../src/protocol/records/index.js'
+import { errorName } from '../../../src/protocol/errors.ts'
+import { buildBatch, NO_PRODUCER_ID } from '../../../src/protocol/records/index.ts'
 import {
   InitProducerIdRequest,
   InitProducerIdResponse,
-} from '../../../src/protocol/schema/init-producer-id.js'
-import { ProduceRequest, ProduceResponse } from '../../../src/protocol/schema/produce.js'
-import { type Client, succeeded } from './client.js'
-import type { ProducedRecords } from './produced-records.js'
+} from '../../../src/protocol/schema/init-producer-id.ts'
+import { ProduceRequest, ProduceResponse } from '../../../src/protocol/schema/produce.ts'
+import { type Client, succeeded } from './client.ts'
+import type { ProducedRecords } from './produced-records.ts'
 
 export interface ProducerOptions {
   readonly client: Client
@@ -29,8 +29,10 @@ export class Producer {
   readonly #counts: number[]
   /** Sends the last batch of each partition again. */
   readonly #resend: (() => Promise<void>)[] = []
+  private readonly options: ProducerOptions
 
-  constructor(private readonly options: ProducerOptions) {
+  constructor(options: ProducerOptions) {
+    this.options = options
     this.#counts = Array.from({ length: options.partitions }, () => 0)
   }
 

@@ -1,18 +1,18 @@
-import { ErrorCode, errorName } from '../../../src/protocol/errors.js'
-import { buildBatch } from '../../../src/protocol/records/index.js'
-import { EndTxnRequest, EndTxnResponse } from '../../../src/protocol/schema/end-txn.js'
+import { ErrorCode, errorName } from '../../../src/protocol/errors.ts'
+import { buildBatch } from '../../../src/protocol/records/index.ts'
+import { EndTxnRequest, EndTxnResponse } from '../../../src/protocol/schema/end-txn.ts'
 import {
   InitProducerIdRequest,
   InitProducerIdResponse,
-} from '../../../src/protocol/schema/init-producer-id.js'
-import { ProduceRequest, ProduceResponse } from '../../../src/protocol/schema/produce.js'
+} from '../../../src/protocol/schema/init-producer-id.ts'
+import { ProduceRequest, ProduceResponse } from '../../../src/protocol/schema/produce.ts'
 import {
   TxnOffsetCommitRequest,
   TxnOffsetCommitResponse,
-} from '../../../src/protocol/schema/txn-offset-commit.js'
-import { type Client, isRetriable } from './client.js'
-import { Coordinator, KeyType } from './coordinator.js'
-import { commitMetadata, MEMBER_FENCED, type Membership } from './group-member.js'
+} from '../../../src/protocol/schema/txn-offset-commit.ts'
+import { type Client, isRetriable } from './client.ts'
+import { Coordinator, KeyType } from './coordinator.ts'
+import { commitMetadata, MEMBER_FENCED, type Membership } from './group-member.ts'
 
 const TRANSACTION_TIMEOUT_MS = 5_000
 /** The maximum number of attempts for a request before the transaction is abandoned. */
@@ -49,12 +49,14 @@ export class Transactions {
    * (`oracle/deposed-coordinator`), but the current one must return the same id again.
    */
   #unknownProducerId: number | undefined
+  private readonly client: Client
+  private readonly topic: string
+  private readonly partitions: number
 
-  constructor(
-    private readonly client: Client,
-    private readonly topic: string,
-    private readonly partitions: number,
-  ) {
+  constructor(client: Client, topic: string, partitions: number) {
+    this.client = client
+    this.topic = topic
+    this.partitions = partitions
     this.#transactionalId = client.name
     this.#coordinator = new Coordinator(client, KeyType.TRANSACTION, this.#transactionalId)
   }

@@ -1,10 +1,10 @@
-import { Client, type ClientEnvironment } from './client.js'
-import { CopiedRecords } from './copied-records.js'
-import { Copier } from './copier.js'
-import type { GroupProtocol } from './group-member.js'
-import { Operator, type TopicPartition } from './operator.js'
-import { ProducedRecords, RETRYING_PREFIX } from './produced-records.js'
-import { Producer } from './producer.js'
+import { Client, type ClientEnvironment } from './client.ts'
+import { CopiedRecords } from './copied-records.ts'
+import { Copier } from './copier.ts'
+import type { GroupProtocol } from './group-member.ts'
+import { Operator, type TopicPartition } from './operator.ts'
+import { ProducedRecords, RETRYING_PREFIX } from './produced-records.ts'
+import { Producer } from './producer.ts'
 
 export const ORDERS = 'orders'
 export const INVOICES = 'invoices'
@@ -39,11 +39,10 @@ export class Workload {
   #operating: Promise<unknown> = Promise.resolve()
   #producing: Promise<unknown> = Promise.resolve()
   #copying: Promise<unknown> = Promise.resolve()
+  private readonly options: WorkloadOptions
 
-  constructor(
-    environment: ClientEnvironment,
-    private readonly options: WorkloadOptions,
-  ) {
+  constructor(environment: ClientEnvironment, options: WorkloadOptions) {
+    this.options = options
     const { partitions: count, pauseMs, recordsMax } = options
     this.#admin = new Client(environment, OPERATOR)
     this.partitions = [ORDERS, INVOICES].flatMap((topic) =>

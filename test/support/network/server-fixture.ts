@@ -1,19 +1,19 @@
 import { once } from 'node:events'
 import { connect, type Socket } from 'node:net'
-import { silentLogger } from '../../../src/env/logger.js'
-import type { Network, NetworkSocket } from '../../../src/env/net/network.js'
-import { systemNetwork } from '../../../src/env/net/node-network.js'
-import { type Clock, systemClock } from '../../../src/env/time/clock.js'
-import { DEFAULT_BOUNDS, type ServerLimits } from '../../../src/network/connection-limits.js'
-import { RequestDispatcher } from '../../../src/network/dispatcher.js'
-import type { Handler } from '../../../src/network/handler.js'
-import { SocketServer, type SocketServerOptions } from '../../../src/network/socket-server.js'
-import { apis } from '../../../src/protocol/apis.js'
-import { RequestHeader, requestHeaderVersion } from '../../../src/protocol/codec/headers.js'
-import { encode } from '../../../src/protocol/codec/index.js'
-import type { Teardown } from '../teardown.js'
-import { until } from '../until.js'
-import { ANY_RATE } from './any-rate.js'
+import { silentLogger } from '../../../src/env/logger.ts'
+import type { Network, NetworkSocket } from '../../../src/env/net/network.ts'
+import { systemNetwork } from '../../../src/env/net/node-network.ts'
+import { type Clock, systemClock } from '../../../src/env/time/clock.ts'
+import { DEFAULT_BOUNDS, type ServerLimits } from '../../../src/network/connection-limits.ts'
+import { RequestDispatcher } from '../../../src/network/dispatcher.ts'
+import type { Handler } from '../../../src/network/handler.ts'
+import { SocketServer, type SocketServerOptions } from '../../../src/network/socket-server.ts'
+import { apis } from '../../../src/protocol/apis.ts'
+import { RequestHeader, requestHeaderVersion } from '../../../src/protocol/codec/headers.ts'
+import { encode } from '../../../src/protocol/codec/index.ts'
+import type { Teardown } from '../teardown.ts'
+import { until } from '../until.ts'
+import { ANY_RATE } from './any-rate.ts'
 
 export const LIMITS: ServerLimits = {
   ...DEFAULT_BOUNDS,
@@ -120,8 +120,10 @@ export class RawClient {
     await once(socket, 'connect')
     return client
   }
+  readonly socket: Socket
 
-  private constructor(readonly socket: Socket) {
+  private constructor(socket: Socket) {
+    this.socket = socket
     socket.setNoDelay(true)
     socket.on('error', () => {})
     socket.on('close', () => {

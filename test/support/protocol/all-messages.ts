@@ -1,18 +1,18 @@
-import { apis } from '../../../src/protocol/apis.js'
-import { RequestHeader, ResponseHeader } from '../../../src/protocol/codec/headers.js'
-import type { AnyMessage } from '../../../src/protocol/codec/index.js'
+import { apis } from '../../../src/protocol/apis.ts'
+import { RequestHeader, ResponseHeader } from '../../../src/protocol/codec/headers.ts'
+import type { AnyMessage } from '../../../src/protocol/codec/index.ts'
 import {
   groupRecords,
   metadataRecords,
   shareStateRecords,
   transactionRecords,
-} from '../../../src/protocol/record-types.js'
-import * as consumerProtocol from '../../../src/protocol/schema/consumer-protocol.js'
-import * as control from '../../../src/protocol/schema/control-records.js'
-import * as principal from '../../../src/protocol/schema/principal.js'
-import * as producerSnapshot from '../../../src/protocol/schema/producer-snapshot.js'
-import * as quorumState from '../../../src/protocol/schema/quorum-state.js'
-import * as remoteLog from '../../../src/protocol/schema/remote-log-records.js'
+} from '../../../src/protocol/record-types.ts'
+import * as consumerProtocol from '../../../src/protocol/schema/consumer-protocol.ts'
+import * as control from '../../../src/protocol/schema/control-records.ts'
+import * as principal from '../../../src/protocol/schema/principal.ts'
+import * as producerSnapshot from '../../../src/protocol/schema/producer-snapshot.ts'
+import * as quorumState from '../../../src/protocol/schema/quorum-state.ts'
+import * as remoteLog from '../../../src/protocol/schema/remote-log-records.ts'
 
 /** Every message of the protocol. */
 export const allMessages: readonly AnyMessage[] = [

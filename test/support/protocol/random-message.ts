@@ -1,7 +1,7 @@
-import { type Random, randomUuid } from '../../../src/env/random.js'
-import type { AnyField, Fields, WireType } from '../../../src/protocol/codec/field.js'
-import { type AnyMessage, includes } from '../../../src/protocol/codec/index.js'
-import { type FieldPlan, planStruct } from '../../../src/protocol/codec/plan.js'
+import { type Random, randomUuid } from '../../../src/env/random.ts'
+import type { AnyField, Fields, WireType } from '../../../src/protocol/codec/field.ts'
+import { type AnyMessage, includes } from '../../../src/protocol/codec/index.ts'
+import { type FieldPlan, planStruct } from '../../../src/protocol/codec/plan.ts'
 
 type Struct = Record<string, unknown>
 
@@ -23,11 +23,15 @@ function defaultOf(plan: FieldPlan): unknown {
 }
 
 class Generator {
-  constructor(
-    private readonly version: number,
-    private readonly flexible: boolean,
-    private readonly random: Random,
-  ) {}
+  private readonly version: number
+  private readonly flexible: boolean
+  private readonly random: Random
+
+  constructor(version: number, flexible: boolean, random: Random) {
+    this.version = version
+    this.flexible = flexible
+    this.random = random
+  }
 
   struct(fields: Fields): Struct {
     const plan = planStruct(fields, this.version, this.flexible)

@@ -1,6 +1,6 @@
 import { readFile, writeFile } from 'node:fs/promises'
-import { ApiKey } from '../../../src/protocol/api-keys.js'
-import { WireClient } from '../wire-client.js'
+import { ApiKey } from '../../../src/protocol/api-keys.ts'
+import { WireClient } from '../wire-client.ts'
 
 /** An API as ApiVersions lists it. */
 export interface Advertised {

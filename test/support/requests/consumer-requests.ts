@@ -1,10 +1,10 @@
-import { ApiKey } from '../../../src/protocol/api-keys.js'
-import { encode } from '../../../src/protocol/codec/index.js'
+import { ApiKey } from '../../../src/protocol/api-keys.ts'
+import { encode } from '../../../src/protocol/codec/index.ts'
 import {
   ConsumerProtocolAssignment,
   ConsumerProtocolSubscription,
-} from '../../../src/protocol/schema/consumer-protocol.js'
-import type { Body, RequestOptions, Session } from './session.js'
+} from '../../../src/protocol/schema/consumer-protocol.ts'
+import type { Body, RequestOptions, Session } from './session.ts'
 
 /** The member epochs that mean join and leave. */
 export const JOIN = 0
@@ -38,15 +38,19 @@ export class Member {
   private readonly name: string
   /** The last assignment. */
   assigned: readonly TopicPartitions[] = []
+  private readonly t: Session
+  readonly groupId: string
+  memberId: string
+  /** The fields that the member sends when it joins. */
+  private readonly joinFields: object
+  private readonly version
 
-  constructor(
-    private readonly t: Session,
-    readonly groupId: string,
-    public memberId: string,
-    /** The fields that the member sends when it joins. */
-    private readonly joinFields: object = {},
-    private readonly version = 1,
-  ) {
+  constructor(t: Session, groupId: string, memberId: string, joinFields: object = {}, version = 1) {
+    this.t = t
+    this.groupId = groupId
+    this.memberId = memberId
+    this.joinFields = joinFields
+    this.version = version
     // Only a version 0 client gets its id from the broker, and that id differs between brokers.
     this.name = memberId || 'new member'
   }

@@ -8,7 +8,7 @@
 //
 // ANY_ERROR accepts every error code except 0. CLOSED expects a disconnect, and SILENCE no response.
 // In a step that is marked as a deviation, the expectation applies to Apache Kafka.
-import { ErrorCode, errorName } from '../../../src/protocol/errors.js'
+import { ErrorCode, errorName } from '../../../src/protocol/errors.ts'
 
 const EXPECTATION = / \[((?:v\d+\+ )?[A-Z_]{3}[^\]]*)\]/
 const OTHER_OUTCOMES = ['ANY_ERROR', 'CLOSED', 'SILENCE']

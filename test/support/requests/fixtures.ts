@@ -1,10 +1,10 @@
-import { ApiKey } from '../../../src/protocol/api-keys.js'
+import { ApiKey } from '../../../src/protocol/api-keys.ts'
 import {
   type BatchInput,
   buildBatch,
   type RecordInput,
-} from '../../../src/protocol/records/index.js'
-import type { Body, Session } from './session.js'
+} from '../../../src/protocol/records/index.ts'
+import type { Body, Session } from './session.ts'
 
 /** An id that no topic has. */
 export const NO_TOPIC_ID = 'ESIzRFVmd4iZqrvM3e7_EA'

@@ -1,5 +1,5 @@
-import { ApiKey } from '../../../src/protocol/api-keys.js'
-import type { Body, Session } from './session.js'
+import { ApiKey } from '../../../src/protocol/api-keys.ts'
+import type { Body, Session } from './session.ts'
 
 /** A consumer's subscription to the topic `a`. */
 export const PROTOCOL_METADATA = Buffer.from('000100000001000161ffffffff00000000', 'hex')

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto'
-import { ApiKey } from '../../../src/protocol/api-keys.js'
+import { ApiKey } from '../../../src/protocol/api-keys.ts'
 import {
   baseOffset,
   batchesOf,
@@ -15,8 +15,8 @@ import {
   partitionLeaderEpoch,
   producerId,
   recordsOf,
-} from '../../../src/protocol/records/index.js'
-import type { Body, Session } from './session.js'
+} from '../../../src/protocol/records/index.ts'
+import type { Body, Session } from './session.ts'
 
 const EARLIEST = -2n
 /** From this position on, a batch is as its producer built it. The offset, size and epoch precede it. */

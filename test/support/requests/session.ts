@@ -1,10 +1,10 @@
 import { inspect } from 'node:util'
-import { apis } from '../../../src/protocol/apis.js'
-import { type RequestOutcome, type SendOptions, WireClient } from '../wire-client.js'
-import { comparedToFirst } from './changes.js'
-import { type ParsedLabel, parseLabel } from './expected-errors.js'
-import { Normalizer } from './normalize.js'
-import { passwordOf } from './secured.js'
+import { apis } from '../../../src/protocol/apis.ts'
+import { type RequestOutcome, type SendOptions, WireClient } from '../wire-client.ts'
+import { comparedToFirst } from './changes.ts'
+import { type ParsedLabel, parseLabel } from './expected-errors.ts'
+import { Normalizer } from './normalize.ts'
+import { passwordOf } from './secured.ts'
 
 /** One exchange of a script, normalized so that it is equal for brokers that behave the same. */
 export interface Exchange extends ParsedLabel {
@@ -42,14 +42,23 @@ export class Session {
   readonly topicIds = new Map<string, string>()
   readonly #connections = new Map<string, WireClient>()
   readonly #normalizer = new Normalizer()
+  private readonly host: string
+  private readonly port: number
+  private readonly onExchange: (exchange: Exchange) => void
+  /** The default user to authenticate as. Without one, connections do not authenticate. */
+  private readonly defaultUser: string | undefined
 
   constructor(
-    private readonly host: string,
-    private readonly port: number,
-    private readonly onExchange: (exchange: Exchange) => void,
-    /** The default user to authenticate as. Without one, connections do not authenticate. */
-    private readonly defaultUser?: string,
-  ) {}
+    host: string,
+    port: number,
+    onExchange: (exchange: Exchange) => void,
+    defaultUser?: string,
+  ) {
+    this.host = host
+    this.port = port
+    this.onExchange = onExchange
+    this.defaultUser = defaultUser
+  }
 
   connection(name = 'main', user = this.defaultUser): WireClient {
     const key = user === undefined ? name : `${name} of ${user}`

@@ -1,5 +1,5 @@
-import { ApiKey } from '../../../src/protocol/api-keys.js'
-import type { Body, RequestOptions, Session } from './session.js'
+import { ApiKey } from '../../../src/protocol/api-keys.ts'
+import type { Body, RequestOptions, Session } from './session.ts'
 
 /** The member epochs that mean join and leave. */
 const JOIN = 0
@@ -76,15 +76,20 @@ export class StreamsMember {
   memberEpoch = JOIN
   endpointInformationEpoch = -1
   tasks: object = { activeTasks: [], standbyTasks: [], warmupTasks: [] }
+  private readonly t: Session
+  readonly groupId: string
+  readonly memberId: string
+  /** The fields that the member sends when it joins, including its topology. */
+  private readonly joinFields: object
+  private readonly version
 
-  constructor(
-    private readonly t: Session,
-    readonly groupId: string,
-    readonly memberId: string,
-    /** The fields that the member sends when it joins, including its topology. */
-    private readonly joinFields: object,
-    private readonly version = 0,
-  ) {}
+  constructor(t: Session, groupId: string, memberId: string, joinFields: object, version = 0) {
+    this.t = t
+    this.groupId = groupId
+    this.memberId = memberId
+    this.joinFields = joinFields
+    this.version = version
+  }
 
   join(label: string, more: object = {}, options: RequestOptions = {}): Promise<Body> {
     return this.#send(label, { ...this.joinFields, memberEpoch: JOIN, ...more }, options)

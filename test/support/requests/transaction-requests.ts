@@ -1,6 +1,6 @@
-import { ApiKey } from '../../../src/protocol/api-keys.js'
-import { batchOf } from './fixtures.js'
-import type { Body, RequestOptions, Session } from './session.js'
+import { ApiKey } from '../../../src/protocol/api-keys.ts'
+import { batchOf } from './fixtures.ts'
+import type { Body, RequestOptions, Session } from './session.ts'
 
 const CONCURRENT_TRANSACTIONS = 51
 

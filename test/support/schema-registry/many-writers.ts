@@ -1,5 +1,5 @@
-import type { SchemaRegistry } from '../../../src/tools/schema-registry/registry.js'
-import { fields } from './started-registry.js'
+import type { SchemaRegistry } from '../../../src/tools/schema-registry/registry.ts'
+import { fields } from './started-registry.ts'
 
 const WRITERS = 100
 

@@ -1,5 +1,5 @@
-import { type Random, seededRandom } from '../../../src/env/random.js'
-import type { RegistryFixture } from './registry-fixture.js'
+import { type Random, seededRandom } from '../../../src/env/random.ts'
+import type { RegistryFixture } from './registry-fixture.ts'
 
 /** Valid and invalid values for request fields. */
 const VALUES: readonly unknown[] = [
@@ -44,7 +44,11 @@ export async function tryBodies(registry: RegistryFixture, count: number): Promi
 
 /** Generates valid, nearly valid and arbitrary bodies. */
 class RandomBodies {
-  constructor(private readonly random: Random) {}
+  private readonly random: Random
+
+  constructor(random: Random) {
+    this.random = random
+  }
 
   /** Sends one body. Returns a problem, or undefined for a success or a 4xx with a message. */
   async try(registry: RegistryFixture): Promise<string | undefined> {

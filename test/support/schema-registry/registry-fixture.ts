@@ -1,10 +1,10 @@
 import { once } from 'node:events'
 import { Agent, request as httpRequest, type IncomingMessage } from 'node:http'
 import { text as textOf } from 'node:stream/consumers'
-import type { BrokerOptions, RunningBroker } from '../../../src/index.js'
-import { startBroker } from '../../../src/index.js'
-import type { Teardown } from '../teardown.js'
-import { undeclaredFields } from './java-entities.js'
+import type { BrokerOptions, RunningBroker } from '../../../src/index.ts'
+import { startBroker } from '../../../src/index.ts'
+import type { Teardown } from '../teardown.ts'
+import { undeclaredFields } from './java-entities.ts'
 
 export const V1 = 'application/vnd.schemaregistry.v1+json'
 
@@ -26,8 +26,11 @@ export class RegistryFixture {
 
   /** Some tests send 100,000 requests, which takes three times as long with `fetch`. */
   readonly #agent = new Agent({ keepAlive: true })
+  readonly broker: RunningBroker
 
-  private constructor(readonly broker: RunningBroker) {}
+  private constructor(broker: RunningBroker) {
+    this.broker = broker
+  }
 
   get url(): string {
     return this.broker.schemaRegistry!.url

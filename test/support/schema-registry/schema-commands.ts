@@ -1,9 +1,9 @@
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import type { Test } from 'tap'
-import type { RunningBroker } from '../../../src/index.js'
-import { runCommand } from '../../../src/tools/cli/run.js'
-import { temporaryDirectory } from '../teardown.js'
+import type { RunningBroker } from '../../../src/index.ts'
+import { runCommand } from '../../../src/tools/cli/run.ts'
+import { temporaryDirectory } from '../teardown.ts'
 
 export const record = (name: string, fields: Record<string, unknown>, more: object = {}) => ({
   type: 'record',

@@ -1,12 +1,12 @@
-import { silentLogger } from '../../../src/env/logger.js'
-import type { Executor } from '../../../src/env/threads/executor.js'
-import { systemClocks } from '../../../src/env/time/clock.js'
-import type { Brokers } from '../../../src/tools/cluster-client/brokers.js'
-import { BrokerParts } from '../../../src/tools/embedded/nodes/broker-parts.js'
-import type { BrokerOptions } from '../../../src/tools/embedded/options/start-options.js'
-import type { FormatResult, FormatWork } from '../../../src/tools/schema-registry/format-job.js'
-import { SchemaRegistry } from '../../../src/tools/schema-registry/registry.js'
-import type { Teardown } from '../teardown.js'
+import { silentLogger } from '../../../src/env/logger.ts'
+import type { Executor } from '../../../src/env/threads/executor.ts'
+import { systemClocks } from '../../../src/env/time/clock.ts'
+import type { Brokers } from '../../../src/tools/cluster-client/brokers.ts'
+import { BrokerParts } from '../../../src/tools/embedded/nodes/broker-parts.ts'
+import type { BrokerOptions } from '../../../src/tools/embedded/options/start-options.ts'
+import type { FormatResult, FormatWork } from '../../../src/tools/schema-registry/format-job.ts'
+import { SchemaRegistry } from '../../../src/tools/schema-registry/registry.ts'
+import type { Teardown } from '../teardown.ts'
 
 /** A minimal schema format for testing the registry: JSON records with named fields. */
 export const plainFormat: Executor = {

@@ -1,8 +1,8 @@
 import fs from 'node:fs'
 import { join } from 'node:path'
-import { encodeRecord } from '../../../src/metadata/record.js'
-import { buildDataBatch, entryBatches } from '../../../src/raft/records.js'
-import { fileName, LOG_SUFFIX } from '../../../src/storage/file-names.js'
+import { encodeRecord } from '../../../src/metadata/record.ts'
+import { buildDataBatch, entryBatches } from '../../../src/raft/records.ts'
+import { fileName, LOG_SUFFIX } from '../../../src/storage/file-names.ts'
 
 const NO_OPS_PER_HOUR = 7200
 

@@ -1,15 +1,15 @@
-import type { Disk } from '../../../src/env/disk/disk.js'
-import type { Random } from '../../../src/env/random.js'
+import type { Disk } from '../../../src/env/disk/disk.ts'
+import type { Random } from '../../../src/env/random.ts'
 import {
   type DiskBehaviour,
   type DiskPlatform,
   SimulatedDisk,
-} from '../../../src/env/simulated/simulated-disk.js'
-import { VirtualClock } from '../../../src/env/time/virtual-clock.js'
-import { openLogManager } from '../../../src/storage/directories/disk-log-manager.js'
-import type { LogManager, LogManagerOptions } from '../../../src/storage/directories/log-manager.js'
-import { ProcessClock } from '../process-clock.js'
-import { managerOptions, START_MS } from './storage-fixture.js'
+} from '../../../src/env/simulated/simulated-disk.ts'
+import { VirtualClock } from '../../../src/env/time/virtual-clock.ts'
+import { openLogManager } from '../../../src/storage/directories/disk-log-manager.ts'
+import type { LogManager, LogManagerOptions } from '../../../src/storage/directories/log-manager.ts'
+import { ProcessClock } from '../process-clock.ts'
+import { managerOptions, START_MS } from './storage-fixture.ts'
 
 /** The number of timers after which a wait counts as stuck. */
 const MAX_STEPS = 100_000
@@ -19,13 +19,13 @@ export class SimulatedMachine {
   readonly clock = new VirtualClock(START_MS)
   readonly disk: SimulatedDisk
   #process: ProcessClock | undefined
+  readonly random: Random
+  private readonly afterEvent
 
   /** @param afterEvent called after each timer, once its promise callbacks have run */
-  constructor(
-    readonly random: Random,
-    private readonly afterEvent = () => {},
-    platform: DiskPlatform = 'linux',
-  ) {
+  constructor(random: Random, afterEvent = () => {}, platform: DiskPlatform = 'linux') {
+    this.random = random
+    this.afterEvent = afterEvent
     this.disk = new SimulatedDisk(random, platform)
   }
 

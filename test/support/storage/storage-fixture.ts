@@ -1,8 +1,8 @@
-import type { Disk } from '../../../src/env/disk/disk.js'
-import { MemoryDisk } from '../../../src/env/disk/memory-disk.js'
-import { type Logger, silentLogger } from '../../../src/env/logger.js'
-import { seededRandom } from '../../../src/env/random.js'
-import type { Clock, Clocks, Timer } from '../../../src/env/time/clock.js'
+import type { Disk } from '../../../src/env/disk/disk.ts'
+import { MemoryDisk } from '../../../src/env/disk/memory-disk.ts'
+import { type Logger, silentLogger } from '../../../src/env/logger.ts'
+import { seededRandom } from '../../../src/env/random.ts'
+import type { Clock, Clocks, Timer } from '../../../src/env/time/clock.ts'
 import {
   baseSequence,
   batchSize,
@@ -11,21 +11,21 @@ import {
   isTransactional,
   producerEpoch,
   producerId,
-} from '../../../src/protocol/records/batch.js'
-import { buildBatch } from '../../../src/protocol/records/builder.js'
-import { recordsOf } from '../../../src/protocol/records/record.js'
-import { openLogManager } from '../../../src/storage/directories/disk-log-manager.js'
-import type { LogManager, LogManagerOptions } from '../../../src/storage/directories/log-manager.js'
+} from '../../../src/protocol/records/batch.ts'
+import { buildBatch } from '../../../src/protocol/records/builder.ts'
+import { recordsOf } from '../../../src/protocol/records/record.ts'
+import { openLogManager } from '../../../src/storage/directories/disk-log-manager.ts'
+import type { LogManager, LogManagerOptions } from '../../../src/storage/directories/log-manager.ts'
 import {
   type AppendCallback,
   AppendOrigin,
   type Log,
   type LogAppendInfo,
-} from '../../../src/storage/log/log.js'
-import { DEFAULT_LOG_CONFIG, type LogConfig } from '../../../src/storage/log/log-config.js'
-import { abortedTxnsOfSlice } from '../../../src/storage/log/log-segments.js'
-import type { PartitionLog } from '../../../src/storage/log/partition-log.js'
-import type { VerificationGuard } from '../../../src/storage/producer/transaction-verification.js'
+} from '../../../src/storage/log/log.ts'
+import { DEFAULT_LOG_CONFIG, type LogConfig } from '../../../src/storage/log/log-config.ts'
+import { abortedTxnsOfSlice } from '../../../src/storage/log/log-segments.ts'
+import type { PartitionLog } from '../../../src/storage/log/partition-log.ts'
+import type { VerificationGuard } from '../../../src/storage/producer/transaction-verification.ts'
 
 export const TOPIC_ID = 'cG9zc2libHktYS10b3BpYw'
 export const MEGABYTE = 1024 * 1024

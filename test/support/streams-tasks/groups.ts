@@ -1,4 +1,4 @@
-import { type Random, seededRandom } from '../../../src/env/random.js'
+import { type Random, seededRandom } from '../../../src/env/random.ts'
 
 /** A group whose tasks are to be assigned. */
 export interface GroupInput {
@@ -50,7 +50,11 @@ export function generateGroups(seed: number, count: number, assign: Assign): Gro
 const onlyTasks = ({ activeTasks, standbyTasks }: Assigned) => ({ activeTasks, standbyTasks })
 
 class InputGenerator {
-  constructor(private readonly random: Random) {}
+  private readonly random: Random
+
+  constructor(random: Random) {
+    this.random = random
+  }
 
   group(): GroupInput {
     const members = Array.from({ length: 1 + this.#randomInt(this.#chance(0.1) ? 60 : 8) }, () =>

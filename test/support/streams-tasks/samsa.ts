@@ -1,13 +1,13 @@
-import { configureTopology } from '../../../src/coordinator/group/streams/configure-topology.js'
-import { stickyTaskAssignor } from '../../../src/coordinator/group/streams/sticky-task-assignor.js'
-import type { TaskMember } from '../../../src/coordinator/group/streams/task-assignor.js'
-import type { TaskIds } from '../../../src/coordinator/group/streams/tasks.js'
-import type { InternalTopic } from '../../../src/coordinator/group/streams/topology.js'
-import { describeTopology } from '../../../src/coordinator/group/streams/topology.js'
-import { ErrorCode, KafkaError } from '../../../src/protocol/errors.js'
-import { textsInHashOrder } from '../../../src/protocol/java/hash.js'
-import type { Assign, GroupMember, TaskLists } from './groups.js'
-import type { TopologyInput } from './topologies.js'
+import { configureTopology } from '../../../src/coordinator/group/streams/configure-topology.ts'
+import { stickyTaskAssignor } from '../../../src/coordinator/group/streams/sticky-task-assignor.ts'
+import type { TaskMember } from '../../../src/coordinator/group/streams/task-assignor.ts'
+import type { TaskIds } from '../../../src/coordinator/group/streams/tasks.ts'
+import type { InternalTopic } from '../../../src/coordinator/group/streams/topology.ts'
+import { describeTopology } from '../../../src/coordinator/group/streams/topology.ts'
+import { ErrorCode, KafkaError } from '../../../src/protocol/errors.ts'
+import { textsInHashOrder } from '../../../src/protocol/java/hash.ts'
+import type { Assign, GroupMember, TaskLists } from './groups.ts'
+import type { TopologyInput } from './topologies.ts'
 
 /** Returns samsa's result in the format of `StreamsReference.java`. */
 export function configureWithSamsa({ topology, topics }: TopologyInput): unknown {

@@ -1,9 +1,9 @@
-import { configureTopology } from '../../../src/coordinator/group/streams/configure-topology.js'
+import { configureTopology } from '../../../src/coordinator/group/streams/configure-topology.ts'
 import type {
   StreamsTopology,
   Subtopology,
-} from '../../../src/coordinator/group/streams/topology.js'
-import { type Random, seededRandom } from '../../../src/env/random.js'
+} from '../../../src/coordinator/group/streams/topology.ts'
+import { type Random, seededRandom } from '../../../src/env/random.ts'
 
 /** A topology and the existing topics. */
 export interface TopologyInput {
@@ -42,8 +42,11 @@ export function generateTopologies(seed: number, count: number): TopologyInput[]
 class InputGenerator {
   #sources: string[] = []
   #repartition: string[] = []
+  private readonly random: Random
 
-  constructor(private readonly random: Random) {}
+  constructor(random: Random) {
+    this.random = random
+  }
 
   input(): TopologyInput {
     const size = 1 + this.random.int(this.#chance(0.1) ? 30 : 6)

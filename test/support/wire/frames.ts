@@ -1,13 +1,13 @@
-import { type Random, seededRandom } from '../../../src/env/random.js'
-import { type Api, apis } from '../../../src/protocol/apis.js'
-import { encodeRequestFrame, encodeResponseFrame } from '../../../src/protocol/codec/headers.js'
-import { encodeToBuffer } from '../../../src/protocol/codec/index.js'
-import { buildBatch } from '../../../src/protocol/records/index.js'
+import { type Random, seededRandom } from '../../../src/env/random.ts'
+import { type Api, apis } from '../../../src/protocol/apis.ts'
+import { encodeRequestFrame, encodeResponseFrame } from '../../../src/protocol/codec/headers.ts'
+import { encodeToBuffer } from '../../../src/protocol/codec/index.ts'
+import { buildBatch } from '../../../src/protocol/records/index.ts'
 import {
   ConsumerProtocolAssignment,
   ConsumerProtocolSubscription,
-} from '../../../src/protocol/schema/consumer-protocol.js'
-import { randomMessage } from '../protocol/random-message.js'
+} from '../../../src/protocol/schema/consumer-protocol.ts'
+import { randomMessage } from '../protocol/random-message.ts'
 
 /** A request and its response, both size-prefixed. */
 export interface Pair {

@@ -1,5 +1,5 @@
-import { type Endpoint, packetOf } from '../../../src/tools/capture/pcap/packet-builder.js'
-import { PcapngWriter } from '../../../src/tools/capture/pcap/pcapng-writer.js'
+import { type Endpoint, packetOf } from '../../../src/tools/capture/pcap/packet-builder.ts'
+import { PcapngWriter } from '../../../src/tools/capture/pcap/pcapng-writer.ts'
 
 /** Bytes that one side of a connection sends in one packet. */
 export interface Segment {

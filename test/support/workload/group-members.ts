@@ -1,14 +1,14 @@
-import { ApiKey } from '../../../src/protocol/api-keys.js'
-import { ErrorCode } from '../../../src/protocol/errors.js'
-import { classicAssignment, subscription } from '../requests/consumer-requests.js'
-import type { Body } from '../requests/session.js'
+import { ApiKey } from '../../../src/protocol/api-keys.ts'
+import { ErrorCode } from '../../../src/protocol/errors.ts'
+import { classicAssignment, subscription } from '../requests/consumer-requests.ts'
+import type { Body } from '../requests/session.ts'
 import {
   findGroupCoordinator,
   LOAD_TOPIC,
   PARTITIONS,
   RetryingClient,
   readCommittedOffset,
-} from './workload.js'
+} from './workload.ts'
 
 /** The session timeout of members. The broker must be configured to allow it. */
 export const SESSION_TIMEOUT_MS = 3000
@@ -52,8 +52,11 @@ export async function checkOffset(connection: RetryingClient, pair: Pair): Promi
 abstract class OffsetCommitter {
   acknowledged = -1
   sent = -1
+  readonly group: string
 
-  constructor(readonly group: string) {}
+  constructor(group: string) {
+    this.group = group
+  }
 
   /** Commits the next offset. Returns false if the member must rejoin. */
   protected async commit(
@@ -259,12 +262,15 @@ export class ConsumerMember implements AssignedMember {
   owned: Body[] = []
   /** Whether the member has an assignment that it has not acknowledged yet. */
   #hasNewAssignment = false
+  readonly group: string
+  readonly memberId: string
+  private readonly topic
 
-  constructor(
-    readonly group: string,
-    readonly memberId: string,
-    private readonly topic = LOAD_TOPIC,
-  ) {}
+  constructor(group: string, memberId: string, topic = LOAD_TOPIC) {
+    this.group = group
+    this.memberId = memberId
+    this.topic = topic
+  }
 
   get partitions(): number[] {
     return this.owned.flatMap(({ partitions }) => partitions)
@@ -324,11 +330,11 @@ export const consumerPair = (group: string): AssignedPair =>
 
 /** Two members of a group with server-side assignment. */
 export class AssignedPair extends OffsetCommitter implements Pair {
-  constructor(
-    group: string,
-    readonly members: readonly [AssignedMember, AssignedMember],
-  ) {
+  readonly members: readonly [AssignedMember, AssignedMember]
+
+  constructor(group: string, members: readonly [AssignedMember, AssignedMember]) {
     super(group)
+    this.members = members
   }
 
   async stabilizeAndCommit(port: number): Promise<void> {

@@ -1,13 +1,13 @@
 import { existsSync, readFileSync, statSync } from 'node:fs'
 import { join } from 'node:path'
-import { partitionForKey } from '../../../src/coordinator/partition-for-key.js'
-import { decodeCoordinatorRecord } from '../../../src/coordinator/runtime/record.js'
-import { transactionRecords } from '../../../src/protocol/record-types.js'
-import { batchesOf, recordsOf } from '../../../src/protocol/records/index.js'
+import { partitionForKey } from '../../../src/coordinator/partition-for-key.ts'
+import { decodeCoordinatorRecord } from '../../../src/coordinator/runtime/record.ts'
+import { transactionRecords } from '../../../src/protocol/record-types.ts'
+import { batchesOf, recordsOf } from '../../../src/protocol/records/index.ts'
 import type {
   TransactionLogKey,
   TransactionLogValue,
-} from '../../../src/protocol/schema/transaction-records.js'
+} from '../../../src/protocol/schema/transaction-records.ts'
 
 const FIRST_SEGMENT = '00000000000000000000.log'
 /** The number of checks before yielding to the event loop. */

@@ -1,7 +1,7 @@
-import { ApiKey } from '../../../src/protocol/api-keys.js'
-import { ErrorCode } from '../../../src/protocol/errors.js'
-import type { Body } from '../requests/session.js'
-import { internalTopic, subtopology } from '../requests/streams-requests.js'
+import { ApiKey } from '../../../src/protocol/api-keys.ts'
+import { ErrorCode } from '../../../src/protocol/errors.ts'
+import type { Body } from '../requests/session.ts'
+import { internalTopic, subtopology } from '../requests/streams-requests.ts'
 import {
   type AssignedMember,
   AssignedPair,
@@ -9,8 +9,8 @@ import {
   LEAVE_EPOCH,
   REBALANCE_TIMEOUT_MS,
   type Requester,
-} from './group-members.js'
-import { LOAD_TOPIC } from './workload.js'
+} from './group-members.ts'
+import { LOAD_TOPIC } from './workload.ts'
 
 const NO_TASKS = { activeTasks: [], standbyTasks: [], warmupTasks: [] }
 
@@ -20,14 +20,18 @@ export class StreamsMember implements AssignedMember {
   owned: Body = NO_TASKS
   /** Whether the member has an assignment that it has not acknowledged yet. */
   #hasNewAssignment = false
+  readonly group: string
+  readonly memberId: string
+  private readonly topic
+  private readonly changelog: string | undefined
 
   /** @param changelog the changelog topic, if the tasks are stateful */
-  constructor(
-    readonly group: string,
-    readonly memberId: string,
-    private readonly topic = LOAD_TOPIC,
-    private readonly changelog?: string,
-  ) {}
+  constructor(group: string, memberId: string, topic = LOAD_TOPIC, changelog?: string) {
+    this.group = group
+    this.memberId = memberId
+    this.topic = topic
+    this.changelog = changelog
+  }
 
   get partitions(): number[] {
     return this.owned.activeTasks.flatMap(({ partitions }: Body) => partitions)

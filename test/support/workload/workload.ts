@@ -1,14 +1,14 @@
-import { ApiKey } from '../../../src/protocol/api-keys.js'
-import { ErrorCode } from '../../../src/protocol/errors.js'
+import { ApiKey } from '../../../src/protocol/api-keys.ts'
+import { ErrorCode } from '../../../src/protocol/errors.ts'
 import {
   batchesOf,
   batchSize,
   buildBatch,
   nextOffset,
-} from '../../../src/protocol/records/index.js'
-import { type AbortedTransaction, dataOf } from '../requests/partition-log.js'
-import type { Body } from '../requests/session.js'
-import { WireClient } from '../wire-client.js'
+} from '../../../src/protocol/records/index.ts'
+import { type AbortedTransaction, dataOf } from '../requests/partition-log.ts'
+import type { Body } from '../requests/session.ts'
+import { WireClient } from '../wire-client.ts'
 
 /** The topic whose partitions hold consecutive numbers from 0. */
 export const LOAD_TOPIC = 'load'
@@ -82,8 +82,11 @@ export class Writer {
   sent = 0
   #producerId: number | undefined
   #batchSize = 1
+  private readonly partition: number
 
-  constructor(private readonly partition: number) {}
+  constructor(partition: number) {
+    this.partition = partition
+  }
 
   /** Writes a batch of `count` records, or resends the pending batch. */
   async write(connection: RetryingClient, count: number): Promise<void> {

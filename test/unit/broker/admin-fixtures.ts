@@ -1,30 +1,30 @@
-import { DeletedTopics } from '../../../src/broker/cluster/deleted-topics.js'
-import { DynamicBrokerConfig } from '../../../src/broker/config/dynamic-broker-config.js'
+import { DeletedTopics } from '../../../src/broker/cluster/deleted-topics.ts'
+import { DynamicBrokerConfig } from '../../../src/broker/config/dynamic-broker-config.ts'
 import type {
   ControllerApi,
   ControllerChannel,
   ControllerRequest,
   ControllerResponse,
-} from '../../../src/controller/channel.js'
-import { type Logger, silentLogger } from '../../../src/env/logger.js'
-import type { Clock, Clocks } from '../../../src/env/time/clock.js'
-import { singleNodeProperties } from '../../../src/metadata/config/defaults.js'
-import { MetadataState } from '../../../src/metadata/metadata-state.js'
-import { decodeRecord, encodeRecord, type NewRecord } from '../../../src/metadata/record.js'
-import { RequestDispatcher } from '../../../src/network/dispatcher.js'
-import type { Handler, Peer } from '../../../src/network/handler.js'
+} from '../../../src/controller/channel.ts'
+import { type Logger, silentLogger } from '../../../src/env/logger.ts'
+import type { Clock, Clocks } from '../../../src/env/time/clock.ts'
+import { singleNodeProperties } from '../../../src/metadata/config/defaults.ts'
+import { MetadataState } from '../../../src/metadata/metadata-state.ts'
+import { decodeRecord, encodeRecord, type NewRecord } from '../../../src/metadata/record.ts'
+import { RequestDispatcher } from '../../../src/network/dispatcher.ts'
+import type { Handler, Peer } from '../../../src/network/handler.ts'
 import {
   encodeRequestFrame,
   ResponseHeader,
   responseHeaderVersion,
-} from '../../../src/protocol/codec/headers.js'
-import { decode } from '../../../src/protocol/codec/index.js'
+} from '../../../src/protocol/codec/headers.ts'
+import { decode } from '../../../src/protocol/codec/index.ts'
 import {
   type AclOperation,
   type Authorizer,
   allowEverything,
   type ResourceType,
-} from '../../../src/security/authorizer.js'
+} from '../../../src/security/authorizer.ts'
 
 export const TOPIC_A = 'aaaaaaaaaaaaaaaaaaaaaA'
 export const TOPIC_B = 'bbbbbbbbbbbbbbbbbbbbbA'
@@ -132,8 +132,11 @@ export interface RecordedRequest {
 /** A controller with scripted responses, which records its requests. */
 export class ScriptedController implements ControllerChannel {
   readonly requests: RecordedRequest[] = []
+  private readonly respond: (request: Body) => object
 
-  constructor(private readonly respond: (request: Body) => object) {}
+  constructor(respond: (request: Body) => object) {
+    this.respond = respond
+  }
 
   async request<A extends ControllerApi>(
     api: A,

@@ -1,5 +1,5 @@
-import { MetadataState } from '../../../src/metadata/metadata-state.js'
-import type { MetadataRecord } from '../../../src/metadata/record.js'
+import { MetadataState } from '../../../src/metadata/metadata-state.ts'
+import type { MetadataRecord } from '../../../src/metadata/record.ts'
 
 const TOPIC_ID_START = 'ESIzRFVmd4iZqrvM3e7_'
 

@@ -1,10 +1,10 @@
 // A new instance reads all stored configs at once, as a node does that starts from a snapshot.
 import t from 'tap'
-import { DynamicBrokerConfig } from '../../../src/broker/config/dynamic-broker-config.js'
-import { singleNodeProperties } from '../../../src/metadata/config/defaults.js'
-import { ConfigResourceType } from '../../../src/metadata/config/resource.js'
-import { warningLog } from '../../support/warning-log.js'
-import { setting, stateOf } from './admin-fixtures.js'
+import { DynamicBrokerConfig } from '../../../src/broker/config/dynamic-broker-config.ts'
+import { singleNodeProperties } from '../../../src/metadata/config/defaults.ts'
+import { ConfigResourceType } from '../../../src/metadata/config/resource.ts'
+import { warningLog } from '../../support/warning-log.ts'
+import { setting, stateOf } from './admin-fixtures.ts'
 
 const [NODE, CLUSTER] = ['1', '']
 type Entry = readonly [resource: string, name: string, value: string]

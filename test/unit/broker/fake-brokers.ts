@@ -1,15 +1,16 @@
-import type { OtherBrokers } from '../../../src/broker/cluster/other-brokers.js'
-import type { RequestClient } from '../../../src/client/node-client.js'
+import type { OtherBrokers } from '../../../src/broker/cluster/other-brokers.ts'
+import type { RequestClient } from '../../../src/client/node-client.ts'
 
 /** Brokers with scripted responses. */
 export class FakeBrokers<Request, Response> implements OtherBrokers {
   /** The requests and their target brokers. */
   readonly requests: (readonly [brokerId: number, request: Request])[] = []
+  /** Returns the response, or throws to simulate a failure. */
+  respond: (request: Request, brokerId: number) => Response | Promise<Response>
 
-  constructor(
-    /** Returns the response, or throws to simulate a failure. */
-    public respond: (request: Request, brokerId: number) => Response | Promise<Response>,
-  ) {}
+  constructor(respond: (request: Request, brokerId: number) => Response | Promise<Response>) {
+    this.respond = respond
+  }
 
   to(brokerId: number): RequestClient {
     const sendRequest = async (

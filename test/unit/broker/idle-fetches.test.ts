@@ -1,8 +1,8 @@
 import t from 'tap'
-import type { DynamicBrokerConfig } from '../../../src/broker/config/dynamic-broker-config.js'
-import { IdleFetches } from '../../../src/broker/fetch/idle-fetches.js'
-import { VirtualClock } from '../../../src/env/time/virtual-clock.js'
-import type { Peer } from '../../../src/network/handler.js'
+import type { DynamicBrokerConfig } from '../../../src/broker/config/dynamic-broker-config.ts'
+import { IdleFetches } from '../../../src/broker/fetch/idle-fetches.ts'
+import { VirtualClock } from '../../../src/env/time/virtual-clock.ts'
+import type { Peer } from '../../../src/network/handler.ts'
 
 t.test('the wait grows while a connection is idle, and starts again with records', async (t) => {
   const clock = new VirtualClock(0)

@@ -1,11 +1,11 @@
 import t from 'tap'
-import { hasMissingReplicas } from '../../../src/broker/log-placement.js'
-import { DiskError } from '../../../src/env/disk/disk.js'
-import { MemoryDisk } from '../../../src/env/disk/memory-disk.js'
-import { DirectoryId } from '../../../src/metadata/partition-record.js'
-import { ErrorCode } from '../../../src/protocol/errors.js'
-import { isAnyFormatted } from '../../../src/storage/directories/meta-properties.js'
-import { DataPlane } from '../../support/broker/data-plane-fixture.js'
+import { hasMissingReplicas } from '../../../src/broker/log-placement.ts'
+import { DiskError } from '../../../src/env/disk/disk.ts'
+import { MemoryDisk } from '../../../src/env/disk/memory-disk.ts'
+import { DirectoryId } from '../../../src/metadata/partition-record.ts'
+import { ErrorCode } from '../../../src/protocol/errors.ts'
+import { isAnyFormatted } from '../../../src/storage/directories/meta-properties.ts'
+import { DataPlane } from '../../support/broker/data-plane-fixture.ts'
 
 const OTHER_DIRECTORY = 'EAAAAAAAQACAAAAAAAAAAQ'
 

@@ -1,8 +1,8 @@
 import t from 'tap'
-import { PartitionCoordinatorLog } from '../../../src/broker/partition-coordinator-log.js'
-import { ErrorCode } from '../../../src/protocol/errors.js'
-import { DataPlane, NODE_ID } from '../../support/broker/data-plane-fixture.js'
-import { batchOf } from '../../support/storage/storage-fixture.js'
+import { PartitionCoordinatorLog } from '../../../src/broker/partition-coordinator-log.ts'
+import { ErrorCode } from '../../../src/protocol/errors.ts'
+import { DataPlane, NODE_ID } from '../../support/broker/data-plane-fixture.ts'
+import { batchOf } from '../../support/storage/storage-fixture.ts'
 
 t.test(
   'with too few in-sync replicas, group writes succeed and transaction writes fail',

@@ -1,13 +1,13 @@
 import t from 'tap'
-import { initProducerId } from '../../../src/broker/api/init-producer-id.js'
-import { ProducerIdManager } from '../../../src/broker/transactions/producer-id-manager.js'
-import type { ControllerChannel } from '../../../src/controller/channel.js'
-import { TransactionCoordinator } from '../../../src/coordinator/transaction/transaction-coordinator.js'
-import { silentLogger } from '../../../src/env/logger.js'
-import { MetadataState } from '../../../src/metadata/metadata-state.js'
-import { ErrorCode, KafkaError } from '../../../src/protocol/errors.js'
-import { type Body, DataPlane, NODE_ID } from '../../support/broker/data-plane-fixture.js'
-import { TRANSACTION_CONFIG } from '../coordinator/transaction/transaction-fixture.js'
+import { initProducerId } from '../../../src/broker/api/init-producer-id.ts'
+import { ProducerIdManager } from '../../../src/broker/transactions/producer-id-manager.ts'
+import type { ControllerChannel } from '../../../src/controller/channel.ts'
+import { TransactionCoordinator } from '../../../src/coordinator/transaction/transaction-coordinator.ts'
+import { silentLogger } from '../../../src/env/logger.ts'
+import { MetadataState } from '../../../src/metadata/metadata-state.ts'
+import { ErrorCode, KafkaError } from '../../../src/protocol/errors.ts'
+import { type Body, DataPlane, NODE_ID } from '../../support/broker/data-plane-fixture.ts'
+import { TRANSACTION_CONFIG } from '../coordinator/transaction/transaction-fixture.ts'
 
 interface Block {
   readonly errorCode?: number
@@ -19,8 +19,10 @@ interface Block {
 class FakeController {
   readonly requests: unknown[] = []
   readonly channel: ControllerChannel
+  private readonly blocks: Block[]
 
-  constructor(private readonly blocks: Block[]) {
+  constructor(blocks: Block[]) {
+    this.blocks = blocks
     const request = (api: string, _version: number, body: unknown): Promise<unknown> => {
       this.requests.push([api, body])
       const block = this.blocks.shift()

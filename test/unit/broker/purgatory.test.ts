@@ -1,6 +1,6 @@
 import t from 'tap'
-import { type DelayedOperation, Purgatory } from '../../../src/broker/purgatory.js'
-import { ManualClock } from '../../support/storage/storage-fixture.js'
+import { type DelayedOperation, Purgatory } from '../../../src/broker/purgatory.ts'
+import { ManualClock } from '../../support/storage/storage-fixture.ts'
 
 /** An operation that can complete once `isReady` is set. */
 class ManualOperation implements DelayedOperation {

@@ -1,9 +1,9 @@
 import t from 'tap'
-import { PushedMetrics } from '../../../src/broker/telemetry/pushed-metrics.js'
-import { clientMetrics } from '../../../src/tools/diagnostics/metrics/broker-metrics.js'
-import { PrometheusText } from '../../../src/tools/diagnostics/metrics/prometheus-text.js'
-import { ManualClock } from '../../support/storage/storage-fixture.js'
-import { counter, gauge, metricsData } from '../protocol/otlp-message.js'
+import { PushedMetrics } from '../../../src/broker/telemetry/pushed-metrics.ts'
+import { clientMetrics } from '../../../src/tools/diagnostics/metrics/broker-metrics.ts'
+import { PrometheusText } from '../../../src/tools/diagnostics/metrics/prometheus-text.ts'
+import { ManualClock } from '../../support/storage/storage-fixture.ts'
+import { counter, gauge, metricsData } from '../protocol/otlp-message.ts'
 
 const MINUTE_MS = 60_000
 const MAX_SERIES_OF_CLIENT = 20

@@ -1,10 +1,10 @@
 import t from 'tap'
-import { ErrorCode } from '../../../src/protocol/errors.js'
-import { DataPlane, NODE_ID } from '../../support/broker/data-plane-fixture.js'
-import { batchOf } from '../../support/broker/fetch-fixture.js'
-import { CaseInsensitiveDisk } from '../../support/case-insensitive-disk.js'
-import { valuesOf } from '../../support/storage/storage-fixture.js'
-import type { Teardown } from '../../support/teardown.js'
+import { ErrorCode } from '../../../src/protocol/errors.ts'
+import { DataPlane, NODE_ID } from '../../support/broker/data-plane-fixture.ts'
+import { batchOf } from '../../support/broker/fetch-fixture.ts'
+import { CaseInsensitiveDisk } from '../../support/case-insensitive-disk.ts'
+import { valuesOf } from '../../support/storage/storage-fixture.ts'
+import type { Teardown } from '../../support/teardown.ts'
 
 // These tests replay metadata from a controller that accepts both names.
 

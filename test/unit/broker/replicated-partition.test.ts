@@ -1,20 +1,20 @@
 import t from 'tap'
-import { deleteRecords } from '../../../src/broker/api/delete-records.js'
-import { fetch } from '../../../src/broker/api/fetch.js'
-import { listOffsets } from '../../../src/broker/api/list-offsets.js'
-import { produce } from '../../../src/broker/api/produce.js'
-import type { MetadataRecord } from '../../../src/metadata/record.js'
-import { ErrorCode } from '../../../src/protocol/errors.js'
+import { deleteRecords } from '../../../src/broker/api/delete-records.ts'
+import { fetch } from '../../../src/broker/api/fetch.ts'
+import { listOffsets } from '../../../src/broker/api/list-offsets.ts'
+import { produce } from '../../../src/broker/api/produce.ts'
+import type { MetadataRecord } from '../../../src/metadata/record.ts'
+import { ErrorCode } from '../../../src/protocol/errors.ts'
 import {
   type Body,
   DataPlane,
   type HandlerOutcome,
   NODE_ID,
-} from '../../support/broker/data-plane-fixture.js'
-import { bodyOf, VERSION, valuesIn } from '../../support/broker/fetch-fixture.js'
-import { FEATURES, isrController } from '../../support/broker/replication/isr-controller.js'
-import { batchOf } from '../../support/storage/storage-fixture.js'
-import type { Teardown } from '../../support/teardown.js'
+} from '../../support/broker/data-plane-fixture.ts'
+import { bodyOf, VERSION, valuesIn } from '../../support/broker/fetch-fixture.ts'
+import { FEATURES, isrController } from '../../support/broker/replication/isr-controller.ts'
+import { batchOf } from '../../support/storage/storage-fixture.ts'
+import type { Teardown } from '../../support/teardown.ts'
 
 /** The epoch with which the fixture registers all brokers. */
 const BROKER_EPOCH = 5

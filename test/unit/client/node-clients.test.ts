@@ -1,7 +1,7 @@
 import t from 'tap'
-import { LATEST_VERSION } from '../../../src/client/node-client.js'
-import { NodeClients } from '../../../src/client/node-clients.js'
-import { VirtualWorld } from '../../support/virtual-world.js'
+import { LATEST_VERSION } from '../../../src/client/node-client.ts'
+import { NodeClients } from '../../../src/client/node-clients.ts'
+import { VirtualWorld } from '../../support/virtual-world.ts'
 
 t.test("a node's client is reused until its address changes", async (t) => {
   const world = new VirtualWorld()

@@ -1,28 +1,28 @@
 import t from 'tap'
-import { LATEST_VERSION } from '../../../src/client/node-client.js'
+import { LATEST_VERSION } from '../../../src/client/node-client.ts'
 import {
   SocketTransport,
   type SocketTransportOptions,
-} from '../../../src/client/socket-transport.js'
-import { systemNetwork } from '../../../src/env/net/node-network.js'
-import { systemRandom } from '../../../src/env/random.js'
-import { type Clock, pause, systemClock } from '../../../src/env/time/clock.js'
+} from '../../../src/client/socket-transport.ts'
+import { systemNetwork } from '../../../src/env/net/node-network.ts'
+import { systemRandom } from '../../../src/env/random.ts'
+import { type Clock, pause, systemClock } from '../../../src/env/time/clock.ts'
 import {
   CLOSE_CONNECTION,
   type Handler,
   handler,
   NO_RESPONSE,
-} from '../../../src/network/handler.js'
-import { ErrorCode } from '../../../src/protocol/errors.js'
+} from '../../../src/network/handler.ts'
+import { ErrorCode } from '../../../src/protocol/errors.ts'
 import {
   ApiVersionsRequest,
   ApiVersionsResponse,
-} from '../../../src/protocol/schema/api-versions.js'
-import { HeartbeatRequest, HeartbeatResponse } from '../../../src/protocol/schema/heartbeat.js'
-import { VoteRequest, VoteResponse } from '../../../src/protocol/schema/vote.js'
-import { assertMatch } from '../../support/assert-match.js'
-import { serverWith } from '../../support/network/server-fixture.js'
-import { VirtualWorld } from '../../support/virtual-world.js'
+} from '../../../src/protocol/schema/api-versions.ts'
+import { HeartbeatRequest, HeartbeatResponse } from '../../../src/protocol/schema/heartbeat.ts'
+import { VoteRequest, VoteResponse } from '../../../src/protocol/schema/vote.ts'
+import { assertMatch } from '../../support/assert-match.ts'
+import { serverWith } from '../../support/network/server-fixture.ts'
+import { VirtualWorld } from '../../support/virtual-world.ts'
 
 const TIMEOUT_MS = 2_000
 const NEVER = new Promise<never>(() => {})

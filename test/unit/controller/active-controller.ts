@@ -1,6 +1,6 @@
-import { type ErrorCode, KafkaError } from '../../../src/protocol/errors.js'
-import { ControllerFixture } from './controller-fixture.js'
-import { FakeRaft } from './fake-raft.js'
+import { type ErrorCode, KafkaError } from '../../../src/protocol/errors.ts'
+import { ControllerFixture } from './controller-fixture.ts'
+import { FakeRaft } from './fake-raft.ts'
 
 /** Creates an active controller whose appends are committed immediately. */
 export function activeController(

@@ -1,8 +1,8 @@
 import t from 'tap'
-import { fence } from '../../../src/controller/brokers/broker-fencing.js'
-import { ErrorCode } from '../../../src/protocol/errors.js'
-import { assertMatch } from '../../support/assert-match.js'
-import { Cluster, features, SESSION_MS, typesOf, uuid } from './cluster.js'
+import { fence } from '../../../src/controller/brokers/broker-fencing.ts'
+import { ErrorCode } from '../../../src/protocol/errors.ts'
+import { assertMatch } from '../../support/assert-match.ts'
+import { Cluster, features, SESSION_MS, typesOf, uuid } from './cluster.ts'
 
 function brokers(...ids: number[]): Cluster {
   const cluster = new Cluster()

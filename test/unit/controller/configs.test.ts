@@ -1,8 +1,8 @@
 import t from 'tap'
-import { ConfigResourceType } from '../../../src/metadata/config/resource.js'
-import { ErrorCode } from '../../../src/protocol/errors.js'
-import { assertMatch } from '../../support/assert-match.js'
-import { Cluster, typesOf } from './cluster.js'
+import { ConfigResourceType } from '../../../src/metadata/config/resource.ts'
+import { ErrorCode } from '../../../src/protocol/errors.ts'
+import { assertMatch } from '../../support/assert-match.ts'
+import { Cluster, typesOf } from './cluster.ts'
 
 const { TOPIC, BROKER, BROKER_LOGGER, CLIENT_METRICS, GROUP } = ConfigResourceType
 const SET = 0

@@ -1,5 +1,5 @@
 import t from 'tap'
-import { activeController } from './active-controller.js'
+import { activeController } from './active-controller.ts'
 
 const STOPPING = 2
 const LAGGING = 3

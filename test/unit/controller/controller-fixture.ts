@@ -1,15 +1,15 @@
-import type { ControllerApi, ControllerResponse } from '../../../src/controller/channel.js'
-import { QuorumController } from '../../../src/controller/quorum-controller.js'
-import { silentLogger } from '../../../src/env/logger.js'
-import { seededRandom } from '../../../src/env/random.js'
-import type { Clock } from '../../../src/env/time/clock.js'
-import { VirtualClock } from '../../../src/env/time/virtual-clock.js'
-import { BrokerConfig } from '../../../src/metadata/config/broker-config.js'
-import { singleNodeProperties } from '../../../src/metadata/config/defaults.js'
-import { MetadataLoader } from '../../../src/metadata/loader.js'
-import type { RaftClient } from '../../../src/raft/client.js'
-import { ClientQuotas } from '../../../src/security/quota/client-quotas.js'
-import { CLUSTER_ID, features, requestOf, unknownQuorum, uuid } from './cluster.js'
+import type { ControllerApi, ControllerResponse } from '../../../src/controller/channel.ts'
+import { QuorumController } from '../../../src/controller/quorum-controller.ts'
+import { silentLogger } from '../../../src/env/logger.ts'
+import { seededRandom } from '../../../src/env/random.ts'
+import type { Clock } from '../../../src/env/time/clock.ts'
+import { VirtualClock } from '../../../src/env/time/virtual-clock.ts'
+import { BrokerConfig } from '../../../src/metadata/config/broker-config.ts'
+import { singleNodeProperties } from '../../../src/metadata/config/defaults.ts'
+import { MetadataLoader } from '../../../src/metadata/loader.ts'
+import type { RaftClient } from '../../../src/raft/client.ts'
+import { ClientQuotas } from '../../../src/security/quota/client-quotas.ts'
+import { CLUSTER_ID, features, requestOf, unknownQuorum, uuid } from './cluster.ts'
 
 export const MAX_PENDING_REQUESTS = 100
 
@@ -20,12 +20,10 @@ export class ControllerFixture<R extends RaftClient> {
   readonly loader: MetadataLoader
   readonly controller: QuorumController
   readonly faults: Error[] = []
+  readonly raft: R
 
-  constructor(
-    readonly raft: R,
-    properties: Readonly<Record<string, string>> = {},
-    clock?: Clock,
-  ) {
+  constructor(raft: R, properties: Readonly<Record<string, string>> = {}, clock?: Clock) {
+    this.raft = raft
     const onFault = (error: Error): void => void this.faults.push(error)
     this.loader = new MetadataLoader({ clusterId: CLUSTER_ID, logger: silentLogger, onFault })
     raft.register(this.loader)

@@ -1,8 +1,8 @@
 import { pbkdf2Sync } from 'node:crypto'
 import t from 'tap'
-import { ErrorCode } from '../../../src/protocol/errors.js'
-import { assertMatch } from '../../support/assert-match.js'
-import { Cluster } from './cluster.js'
+import { ErrorCode } from '../../../src/protocol/errors.ts'
+import { assertMatch } from '../../support/assert-match.ts'
+import { Cluster } from './cluster.ts'
 
 const SHA_256 = 1
 const SHA_512 = 2

@@ -1,7 +1,7 @@
 import t from 'tap'
-import { removeExpiredTokens } from '../../../src/controller/credentials/delegation-tokens.js'
-import { ErrorCode, KafkaError } from '../../../src/protocol/errors.js'
-import { Cluster, typesOf } from './cluster.js'
+import { removeExpiredTokens } from '../../../src/controller/credentials/delegation-tokens.ts'
+import { ErrorCode, KafkaError } from '../../../src/protocol/errors.ts'
+import { Cluster, typesOf } from './cluster.ts'
 
 const HOUR_MS = 3_600_000
 const ALICE = 'User:alice'

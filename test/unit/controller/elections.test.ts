@@ -1,9 +1,9 @@
 import t from 'tap'
-import { fence } from '../../../src/controller/brokers/broker-fencing.js'
-import { ElectionType } from '../../../src/controller/elections.js'
-import { ErrorCode } from '../../../src/protocol/errors.js'
-import { assertMatch } from '../../support/assert-match.js'
-import { Cluster, typesOf } from './cluster.js'
+import { fence } from '../../../src/controller/brokers/broker-fencing.ts'
+import { ElectionType } from '../../../src/controller/elections.ts'
+import { ErrorCode } from '../../../src/protocol/errors.ts'
+import { assertMatch } from '../../support/assert-match.ts'
+import { Cluster, typesOf } from './cluster.ts'
 
 const { PREFERRED, UNCLEAN } = ElectionType
 

@@ -6,7 +6,7 @@ import {
   type RaftClient,
   type RaftListener,
   type SnapshotWriter,
-} from '../../../src/raft/client.js'
+} from '../../../src/raft/client.ts'
 
 interface Entry {
   readonly baseOffset: number

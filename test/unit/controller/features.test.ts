@@ -1,8 +1,8 @@
 import t from 'tap'
-import type { NewRecord } from '../../../src/metadata/record.js'
-import { ErrorCode } from '../../../src/protocol/errors.js'
-import { assertMatch } from '../../support/assert-match.js'
-import { Cluster, features, uuid } from './cluster.js'
+import type { NewRecord } from '../../../src/metadata/record.ts'
+import { ErrorCode } from '../../../src/protocol/errors.ts'
+import { assertMatch } from '../../support/assert-match.ts'
+import { Cluster, features, uuid } from './cluster.ts'
 
 const UPGRADE = 1
 const SAFE = 2

@@ -1,10 +1,10 @@
 import t from 'tap'
-import { fence } from '../../../src/controller/brokers/broker-fencing.js'
-import { isActive } from '../../../src/controller/topics/leadership.js'
-import { type Random, seededRandom } from '../../../src/env/random.js'
-import type { PartitionImage } from '../../../src/metadata/topic.js'
-import { ciOrSoak } from '../../support/soak.js'
-import { Cluster, uuid } from './cluster.js'
+import { fence } from '../../../src/controller/brokers/broker-fencing.ts'
+import { isActive } from '../../../src/controller/topics/leadership.ts'
+import { type Random, seededRandom } from '../../../src/env/random.ts'
+import type { PartitionImage } from '../../../src/metadata/topic.ts'
+import { ciOrSoak } from '../../support/soak.ts'
+import { Cluster, uuid } from './cluster.ts'
 
 const BROKERS = [1, 2, 3, 4]
 const STEPS = 150

@@ -1,8 +1,8 @@
 import t from 'tap'
-import { DirectoryId } from '../../../src/metadata/partition-record.js'
-import { ErrorCode } from '../../../src/protocol/errors.js'
-import { assertMatch } from '../../support/assert-match.js'
-import { Cluster, uuid } from './cluster.js'
+import { DirectoryId } from '../../../src/metadata/partition-record.ts'
+import { ErrorCode } from '../../../src/protocol/errors.ts'
+import { assertMatch } from '../../support/assert-match.ts'
+import { Cluster, uuid } from './cluster.ts'
 
 function brokers(...ids: number[]): Cluster {
   const cluster = new Cluster()

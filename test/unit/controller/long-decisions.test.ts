@@ -1,7 +1,7 @@
 import t from 'tap'
-import { ErrorCode } from '../../../src/protocol/errors.js'
-import { activeController, codeOf } from './active-controller.js'
-import { SESSION_MS } from './cluster.js'
+import { ErrorCode } from '../../../src/protocol/errors.ts'
+import { activeController, codeOf } from './active-controller.ts'
+import { SESSION_MS } from './cluster.ts'
 
 t.test('partition changes that exceed one batch are split into several', async (t) => {
   const fixture = activeController({ 'metadata.max.idle.interval.ms': '0' })

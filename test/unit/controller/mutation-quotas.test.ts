@@ -1,9 +1,9 @@
 import t from 'tap'
-import type { ControllerApi, ControllerRequestContext } from '../../../src/controller/channel.js'
-import { ErrorCode } from '../../../src/protocol/errors.js'
-import { requestOf } from './cluster.js'
-import { ControllerFixture } from './controller-fixture.js'
-import { FakeRaft } from './fake-raft.js'
+import type { ControllerApi, ControllerRequestContext } from '../../../src/controller/channel.ts'
+import { ErrorCode } from '../../../src/protocol/errors.ts'
+import { requestOf } from './cluster.ts'
+import { ControllerFixture } from './controller-fixture.ts'
+import { FakeRaft } from './fake-raft.ts'
 
 const REFUSED = ErrorCode.THROTTLING_QUOTA_EXCEEDED
 

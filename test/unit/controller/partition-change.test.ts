@@ -1,13 +1,13 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t from 'tap'
-import { partitionAfter, partitionChange } from '../../../src/controller/topics/partition-change.js'
-import { METADATA_VERSION } from '../../../src/metadata/features.js'
-import { recordVersions } from '../../../src/metadata/record-versions.js'
-import type { PartitionImage } from '../../../src/metadata/topic.js'
-import { ErrorCode } from '../../../src/protocol/errors.js'
-import { assertMatch } from '../../support/assert-match.js'
-import { Cluster } from './cluster.js'
+import { partitionAfter, partitionChange } from '../../../src/controller/topics/partition-change.ts'
+import { METADATA_VERSION } from '../../../src/metadata/features.ts'
+import { recordVersions } from '../../../src/metadata/record-versions.ts'
+import type { PartitionImage } from '../../../src/metadata/topic.ts'
+import { ErrorCode } from '../../../src/protocol/errors.ts'
+import { assertMatch } from '../../support/assert-match.ts'
+import { Cluster } from './cluster.ts'
 
 /** See `test/golden/GoldenPartitions.java`. */
 interface GoldenChange {

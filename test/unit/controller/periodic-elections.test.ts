@@ -1,8 +1,8 @@
 import t from 'tap'
-import { MAX_ELECTIONS } from '../../../src/controller/elections.js'
-import { encodeRecord } from '../../../src/metadata/record.js'
-import { ControllerFixture } from './controller-fixture.js'
-import { FakeRaft } from './fake-raft.js'
+import { MAX_ELECTIONS } from '../../../src/controller/elections.ts'
+import { encodeRecord } from '../../../src/metadata/record.ts'
+import { ControllerFixture } from './controller-fixture.ts'
+import { FakeRaft } from './fake-raft.ts'
 
 /** `leader.imbalance.check.interval.seconds` and `unclean.leader.election.interval.ms` */
 const INTERVAL_MS = 300_000

@@ -1,9 +1,9 @@
 import t from 'tap'
-import { OWN_REQUEST } from '../../../src/controller/channel.js'
-import { QuorumChannel } from '../../../src/controller/quorum-channel.js'
-import { MetadataProgress } from '../../../src/metadata/metadata-progress.js'
-import { ErrorCode } from '../../../src/protocol/errors.js'
-import { VirtualWorld } from '../../support/virtual-world.js'
+import { OWN_REQUEST } from '../../../src/controller/channel.ts'
+import { QuorumChannel } from '../../../src/controller/quorum-channel.ts'
+import { MetadataProgress } from '../../../src/metadata/metadata-progress.ts'
+import { ErrorCode } from '../../../src/protocol/errors.ts'
+import { VirtualWorld } from '../../support/virtual-world.ts'
 
 const VERSION = 0
 const heartbeat = {

@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t from 'tap'
-import { decodeRecord, encodeRecord, type NewRecord } from '../../../src/metadata/record.js'
-import { Cluster } from './cluster.js'
+import { decodeRecord, encodeRecord, type NewRecord } from '../../../src/metadata/record.ts'
+import { Cluster } from './cluster.ts'
 
 /** See `test/golden/GoldenDecisions.java`. */
 interface GoldenDecision {

@@ -1,10 +1,10 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t from 'tap'
-import { placeReplicas } from '../../../src/controller/topics/replica-placement.js'
-import { type Random, systemRandom } from '../../../src/env/random.js'
-import { KafkaError } from '../../../src/protocol/errors.js'
-import { Cluster } from './cluster.js'
+import { placeReplicas } from '../../../src/controller/topics/replica-placement.ts'
+import { type Random, systemRandom } from '../../../src/env/random.ts'
+import { KafkaError } from '../../../src/protocol/errors.ts'
+import { Cluster } from './cluster.ts'
 
 /** See `test/golden/GoldenPlacements.java`. */
 interface GoldenPlacement {

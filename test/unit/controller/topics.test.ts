@@ -1,7 +1,7 @@
 import t from 'tap'
-import { ErrorCode } from '../../../src/protocol/errors.js'
-import { assertMatch } from '../../support/assert-match.js'
-import { Cluster, typesOf, uuid } from './cluster.js'
+import { ErrorCode } from '../../../src/protocol/errors.ts'
+import { assertMatch } from '../../support/assert-match.ts'
+import { Cluster, typesOf, uuid } from './cluster.ts'
 
 function threeBrokers(properties = {}): Cluster {
   const cluster = new Cluster(properties)

@@ -1,10 +1,10 @@
 // Reads show the committed state, and do not wait for the writes after it.
 import t from 'tap'
-import { ErrorCode } from '../../../src/protocol/errors.js'
-import { TestConsumerGroups } from './group/consumer/consumer-fixture.js'
-import { CONFIG, GROUP, TestGroups } from './group/group-fixture.js'
-import { settle, TrackedRequest } from './tracked-request.js'
-import { ID, TestTransactions } from './transaction/transaction-fixture.js'
+import { ErrorCode } from '../../../src/protocol/errors.ts'
+import { TestConsumerGroups } from './group/consumer/consumer-fixture.ts'
+import { CONFIG, GROUP, TestGroups } from './group/group-fixture.ts'
+import { settle, TrackedRequest } from './tracked-request.ts'
+import { ID, TestTransactions } from './transaction/transaction-fixture.ts'
 
 function commit({ coordinator, context }: TestGroups, offset: bigint, groupId = GROUP) {
   const partition = {

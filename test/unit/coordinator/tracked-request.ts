@@ -1,4 +1,4 @@
-import { KafkaError } from '../../../src/protocol/errors.js'
+import { KafkaError } from '../../../src/protocol/errors.ts'
 
 /** Exposes the state of a request's promise for synchronous assertions. */
 export class TrackedRequest<Response> {

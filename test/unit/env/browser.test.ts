@@ -1,13 +1,13 @@
 import t from 'tap'
-import * as browserCrypto from '../../../src/env/browser/crypto.js'
-import { NodeDisk } from '../../../src/env/browser/disk/node-disk.js'
-import { Buffer as BrowserBuffer } from '../../../src/env/browser/globals.js'
-import { createSecureContext } from '../../../src/env/browser/net/tls.js'
-import { Timeline } from '../../../src/env/browser/time/timeline.js'
-import * as browserZlib from '../../../src/env/browser/zlib.js'
-import * as nodeCrypto from '../../../src/env/crypto.js'
-import { seededRandom } from '../../../src/env/random.js'
-import * as nodeZlib from '../../../src/env/zlib.js'
+import * as browserCrypto from '../../../src/env/browser/crypto.ts'
+import { NodeDisk } from '../../../src/env/browser/disk/node-disk.ts'
+import { Buffer as BrowserBuffer } from '../../../src/env/browser/globals.ts'
+import { createSecureContext } from '../../../src/env/browser/net/tls.ts'
+import { Timeline } from '../../../src/env/browser/time/timeline.ts'
+import * as browserZlib from '../../../src/env/browser/zlib.ts'
+import * as nodeCrypto from '../../../src/env/crypto.ts'
+import { seededRandom } from '../../../src/env/random.ts'
+import * as nodeZlib from '../../../src/env/zlib.ts'
 
 const bytes = seededRandom(1).bytes(10_000)
 

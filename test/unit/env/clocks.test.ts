@@ -1,8 +1,8 @@
 import t from 'tap'
-import { randomUuid, seededRandom, systemRandom } from '../../../src/env/random.js'
-import { systemClock } from '../../../src/env/time/clock.js'
-import { VirtualClock } from '../../../src/env/time/virtual-clock.js'
-import { ProcessClock } from '../../support/process-clock.js'
+import { randomUuid, seededRandom, systemRandom } from '../../../src/env/random.ts'
+import { systemClock } from '../../../src/env/time/clock.ts'
+import { VirtualClock } from '../../../src/env/time/virtual-clock.ts'
+import { ProcessClock } from '../../support/process-clock.ts'
 
 const START_MS = 1_700_000_000_000
 

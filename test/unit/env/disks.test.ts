@@ -1,13 +1,13 @@
 import fs from 'node:fs'
 import t from 'tap'
-import { type Disk, DiskError, type DiskFile } from '../../../src/env/disk/disk.js'
-import { MemoryDisk } from '../../../src/env/disk/memory-disk.js'
-import { NodeDisk } from '../../../src/env/disk/node-disk.js'
-import { seededRandom } from '../../../src/env/random.js'
-import { SimulatedDisk } from '../../../src/env/simulated/simulated-disk.js'
-import { VirtualClock } from '../../../src/env/time/virtual-clock.js'
-import { isWindows, skipOnWindows } from '../../support/platform.js'
-import { type Teardown, temporaryDirectory } from '../../support/teardown.js'
+import { type Disk, DiskError, type DiskFile } from '../../../src/env/disk/disk.ts'
+import { MemoryDisk } from '../../../src/env/disk/memory-disk.ts'
+import { NodeDisk } from '../../../src/env/disk/node-disk.ts'
+import { seededRandom } from '../../../src/env/random.ts'
+import { SimulatedDisk } from '../../../src/env/simulated/simulated-disk.ts'
+import { VirtualClock } from '../../../src/env/time/virtual-clock.ts'
+import { isWindows, skipOnWindows } from '../../support/platform.ts'
+import { type Teardown, temporaryDirectory } from '../../support/teardown.ts'
 
 const MEGABYTE = 1024 * 1024
 

@@ -1,5 +1,5 @@
 import t from 'tap'
-import { printWarning } from '../../../src/env/logger.js'
+import { printWarning } from '../../../src/env/logger.ts'
 
 const IS_PRINTED = {
   '--disable-warning=TimeoutNegativeWarning': true,

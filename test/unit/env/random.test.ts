@@ -1,5 +1,5 @@
 import t from 'tap'
-import { systemRandom } from '../../../src/env/random.js'
+import { systemRandom } from '../../../src/env/random.ts'
 
 t.test('random buffers are distinct and independent', async (t) => {
   const all = Array.from({ length: 1000 }, () => systemRandom.bytes(16))

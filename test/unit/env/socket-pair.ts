@@ -1,8 +1,8 @@
 import { connect } from 'node:net'
-import type { NetworkSocket } from '../../../src/env/net/network.js'
-import { systemNetwork } from '../../../src/env/net/node-network.js'
-import type { Teardown } from '../../support/teardown.js'
-import { until } from '../../support/until.js'
+import type { NetworkSocket } from '../../../src/env/net/network.ts'
+import { systemNetwork } from '../../../src/env/net/node-network.ts'
+import type { Teardown } from '../../support/teardown.ts'
+import { until } from '../../support/until.ts'
 
 /** Opens a loopback connection, and records the data and events of its server side. */
 export async function socketPair(t: Teardown) {

@@ -1,5 +1,5 @@
 import t, { type Test } from 'tap'
-import { finishesWithin } from '../../../src/env/time/time-limit.js'
+import { finishesWithin } from '../../../src/env/time/time-limit.ts'
 
 const LIMIT_MS = 50
 

@@ -3,10 +3,10 @@ import { type AddressInfo, connect, createServer, type Socket } from 'node:net'
 import { Duplex } from 'node:stream'
 import { connect as connectTls, createSecureContext } from 'node:tls'
 import t from 'tap'
-import { TlsServerSocket } from '../../../src/env/net/tls-socket.js'
-import { Authority } from '../../../src/security/authority/authority.js'
-import type { Teardown } from '../../support/teardown.js'
-import { until } from '../../support/until.js'
+import { TlsServerSocket } from '../../../src/env/net/tls-socket.ts'
+import { Authority } from '../../../src/security/authority/authority.ts'
+import type { Teardown } from '../../support/teardown.ts'
+import { until } from '../../support/until.ts'
 
 const authority = Authority.create()
 const { key, certificate: cert } = authority.forServer(['127.0.0.1'])

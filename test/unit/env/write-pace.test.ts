@@ -1,5 +1,5 @@
 import t from 'tap'
-import { WritePace } from '../../../src/env/disk/node-file.js'
+import { WritePace } from '../../../src/env/disk/node-file.ts'
 
 const QUICK_MS = 1
 const SLOW_MS = 6

@@ -1,6 +1,6 @@
 import t from 'tap'
-import { seededRandom } from '../../../src/env/random.js'
-import { type Acl, AclIndex } from '../../../src/metadata/acl-index.js'
+import { seededRandom } from '../../../src/env/random.ts'
+import { type Acl, AclIndex } from '../../../src/metadata/acl-index.ts'
 
 const TOPIC = 2
 const PREFIXED = 4

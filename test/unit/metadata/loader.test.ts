@@ -1,14 +1,14 @@
 import t from 'tap'
-import { ConfigResourceType } from '../../../src/metadata/config/resource.js'
-import type { MetadataDelta } from '../../../src/metadata/delta.js'
-import { InvalidMetadataError } from '../../../src/metadata/metadata-state.js'
+import { ConfigResourceType } from '../../../src/metadata/config/resource.ts'
+import type { MetadataDelta } from '../../../src/metadata/delta.ts'
+import { InvalidMetadataError } from '../../../src/metadata/metadata-state.ts'
 import {
   decodeRecord,
   encodeRecord,
   UnsupportedMetadataError,
-} from '../../../src/metadata/record.js'
-import { recordVersions } from '../../../src/metadata/record-versions.js'
-import { assertMatch } from '../../support/assert-match.js'
+} from '../../../src/metadata/record.ts'
+import { recordVersions } from '../../../src/metadata/record-versions.ts'
+import { assertMatch } from '../../support/assert-match.ts'
 import {
   abort,
   begin,
@@ -24,7 +24,7 @@ import {
   sampleRecords,
   stateOf,
   topic,
-} from './records.js'
+} from './records.ts'
 
 t.test('a batch publishes each change once, however many records it has', async (t) => {
   const { commit, deltas, offsets, loader } = load()

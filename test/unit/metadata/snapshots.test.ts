@@ -1,12 +1,12 @@
 import t from 'tap'
-import { silentLogger } from '../../../src/env/logger.js'
-import { VirtualClock } from '../../../src/env/time/virtual-clock.js'
-import { ConfigResourceType } from '../../../src/metadata/config/resource.js'
-import { imageDifference } from '../../../src/metadata/image-difference.js'
-import { decodeRecord, encodeRecord } from '../../../src/metadata/record.js'
-import { SnapshotGenerator } from '../../../src/metadata/snapshot-generator.js'
-import { snapshotRecords } from '../../../src/metadata/snapshot-records.js'
-import { assertMatch } from '../../support/assert-match.js'
+import { silentLogger } from '../../../src/env/logger.ts'
+import { VirtualClock } from '../../../src/env/time/virtual-clock.ts'
+import { ConfigResourceType } from '../../../src/metadata/config/resource.ts'
+import { imageDifference } from '../../../src/metadata/image-difference.ts'
+import { decodeRecord, encodeRecord } from '../../../src/metadata/record.ts'
+import { SnapshotGenerator } from '../../../src/metadata/snapshot-generator.ts'
+import { snapshotRecords } from '../../../src/metadata/snapshot-records.ts'
+import { assertMatch } from '../../support/assert-match.ts'
 import {
   abort,
   begin,
@@ -22,7 +22,7 @@ import {
   sampleRecords,
   stateOf,
   topic,
-} from './records.js'
+} from './records.ts'
 
 t.test('a snapshot restores the original image', async (t) => {
   const image = stateOf(...sampleRecords)

@@ -1,13 +1,13 @@
 import t from 'tap'
-import type { NetworkSocket } from '../../../src/env/net/network.js'
-import { quotaEntity } from '../../../src/metadata/client-quota.js'
-import { ConnectionAdmission } from '../../../src/network/connection-admission.js'
-import type { ServerLimits } from '../../../src/network/connection-limits.js'
-import { ipOverrides } from '../../../src/node/server-limits.js'
-import { ConnectionQuota } from '../../../src/security/quota/connection-quota.js'
-import { LIMITS } from '../../support/network/server-fixture.js'
-import { ManualClock } from '../../support/storage/storage-fixture.js'
-import { until } from '../../support/until.js'
+import type { NetworkSocket } from '../../../src/env/net/network.ts'
+import { quotaEntity } from '../../../src/metadata/client-quota.ts'
+import { ConnectionAdmission } from '../../../src/network/connection-admission.ts'
+import type { ServerLimits } from '../../../src/network/connection-limits.ts'
+import { ipOverrides } from '../../../src/node/server-limits.ts'
+import { ConnectionQuota } from '../../../src/security/quota/connection-quota.ts'
+import { LIMITS } from '../../support/network/server-fixture.ts'
+import { ManualClock } from '../../support/storage/storage-fixture.ts'
+import { until } from '../../support/until.ts'
 
 const WINDOW = { samples: 2, sampleMs: 1000 }
 

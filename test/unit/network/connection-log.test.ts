@@ -1,8 +1,8 @@
 import t from 'tap'
-import { silentLogger } from '../../../src/env/logger.js'
-import { VirtualClock } from '../../../src/env/time/virtual-clock.js'
-import type { Peer } from '../../../src/network/handler.js'
-import { ConnectionLog } from '../../../src/network/socket-server.js'
+import { silentLogger } from '../../../src/env/logger.ts'
+import { VirtualClock } from '../../../src/env/time/virtual-clock.ts'
+import type { Peer } from '../../../src/network/handler.ts'
+import { ConnectionLog } from '../../../src/network/socket-server.ts'
 
 t.test('a client that keeps retrying is logged once in ten seconds', async (t) => {
   const warnings: unknown[] = []

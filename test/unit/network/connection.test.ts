@@ -1,21 +1,21 @@
 import t from 'tap'
-import { silentLogger } from '../../../src/env/logger.js'
-import type { Clock } from '../../../src/env/time/clock.js'
-import { SLICE_MS } from '../../../src/env/time/scheduler.js'
-import { CLOSE_CONNECTION, handler, NO_RESPONSE } from '../../../src/network/handler.js'
-import { ApiKey } from '../../../src/protocol/api-keys.js'
-import { HeartbeatRequest, HeartbeatResponse } from '../../../src/protocol/schema/heartbeat.js'
-import { ProduceRequest, ProduceResponse } from '../../../src/protocol/schema/produce.js'
-import { assertMatch } from '../../support/assert-match.js'
+import { silentLogger } from '../../../src/env/logger.ts'
+import type { Clock } from '../../../src/env/time/clock.ts'
+import { SLICE_MS } from '../../../src/env/time/scheduler.ts'
+import { CLOSE_CONNECTION, handler, NO_RESPONSE } from '../../../src/network/handler.ts'
+import { ApiKey } from '../../../src/protocol/api-keys.ts'
+import { HeartbeatRequest, HeartbeatResponse } from '../../../src/protocol/schema/heartbeat.ts'
+import { ProduceRequest, ProduceResponse } from '../../../src/protocol/schema/produce.ts'
+import { assertMatch } from '../../support/assert-match.ts'
 import {
   type RawClient,
   requestFrame,
   serverWith,
   sized,
-} from '../../support/network/server-fixture.js'
-import { ManualClock } from '../../support/storage/storage-fixture.js'
-import { until } from '../../support/until.js'
-import { heartbeat, produce, ScriptedHandlers } from './scripted-handlers.js'
+} from '../../support/network/server-fixture.ts'
+import { ManualClock } from '../../support/storage/storage-fixture.ts'
+import { until } from '../../support/until.ts'
+import { heartbeat, produce, ScriptedHandlers } from './scripted-handlers.ts'
 
 t.test('responses are sent in request order', async (t) => {
   const script = new ScriptedHandlers()

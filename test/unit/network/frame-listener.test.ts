@@ -1,8 +1,8 @@
 import t from 'tap'
-import { assertMatch } from '../../support/assert-match.js'
-import { serverWith } from '../../support/network/server-fixture.js'
-import { until } from '../../support/until.js'
-import { heartbeat, produce, ScriptedHandlers } from './scripted-handlers.js'
+import { assertMatch } from '../../support/assert-match.ts'
+import { serverWith } from '../../support/network/server-fixture.ts'
+import { until } from '../../support/until.ts'
+import { heartbeat, produce, ScriptedHandlers } from './scripted-handlers.ts'
 
 t.test('a listener receives all frames while it is registered', async (t) => {
   const script = new ScriptedHandlers()

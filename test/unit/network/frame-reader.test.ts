@@ -1,8 +1,8 @@
 import * as fc from 'fast-check'
 import t from 'tap'
-import { FrameError, FrameReader } from '../../../src/network/frame-reader.js'
-import { BufferPool } from '../../../src/util/buffer-pool.js'
-import { sized } from '../../support/network/server-fixture.js'
+import { FrameError, FrameReader } from '../../../src/network/frame-reader.ts'
+import { BufferPool } from '../../../src/util/buffer-pool.ts'
+import { sized } from '../../support/network/server-fixture.ts'
 
 const MAX_BYTES = 100_000
 

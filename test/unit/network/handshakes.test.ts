@@ -1,12 +1,12 @@
 import t from 'tap'
-import { NetworkError } from '../../../src/env/net/network.js'
-import { VirtualClock } from '../../../src/env/time/virtual-clock.js'
-import type { Connection } from '../../../src/network/connection.js'
+import { NetworkError } from '../../../src/env/net/network.ts'
+import { VirtualClock } from '../../../src/env/time/virtual-clock.ts'
+import type { Connection } from '../../../src/network/connection.ts'
 import {
   Handshakes,
   handshakeFailure,
   MAX_ACTIVE_HANDSHAKES as MAX,
-} from '../../../src/network/handshakes.js'
+} from '../../../src/network/handshakes.ts'
 
 /** Queues handshakes. Connections are numbered in the order in which they are accepted. */
 function queueOf(length: number) {

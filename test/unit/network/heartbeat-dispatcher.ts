@@ -1,11 +1,11 @@
-import { silentLogger } from '../../../src/env/logger.js'
-import { RequestDispatcher } from '../../../src/network/dispatcher.js'
-import { CLOSE_CONNECTION, handler, NO_RESPONSE } from '../../../src/network/handler.js'
-import type { RequestInterceptor } from '../../../src/network/interceptor.js'
-import { ApiKey } from '../../../src/protocol/api-keys.js'
-import { ErrorCode, KafkaError } from '../../../src/protocol/errors.js'
-import { HeartbeatRequest, HeartbeatResponse } from '../../../src/protocol/schema/heartbeat.js'
-import { requestFrame } from '../../support/network/server-fixture.js'
+import { silentLogger } from '../../../src/env/logger.ts'
+import { RequestDispatcher } from '../../../src/network/dispatcher.ts'
+import { CLOSE_CONNECTION, handler, NO_RESPONSE } from '../../../src/network/handler.ts'
+import type { RequestInterceptor } from '../../../src/network/interceptor.ts'
+import { ApiKey } from '../../../src/protocol/api-keys.ts'
+import { ErrorCode, KafkaError } from '../../../src/protocol/errors.ts'
+import { HeartbeatRequest, HeartbeatResponse } from '../../../src/protocol/schema/heartbeat.ts'
+import { requestFrame } from '../../support/network/server-fixture.ts'
 
 export const heartbeat = { groupId: 'g', generationId: 1, memberId: 'm' }
 /** Returns a Heartbeat frame without its size. */

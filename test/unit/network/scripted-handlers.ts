@@ -3,16 +3,16 @@ import {
   type HandlerResponse,
   handler,
   type Peer,
-} from '../../../src/network/handler.js'
-import { ApiKey } from '../../../src/protocol/api-keys.js'
-import type { Input } from '../../../src/protocol/codec/index.js'
+} from '../../../src/network/handler.ts'
+import { ApiKey } from '../../../src/protocol/api-keys.ts'
+import type { Input } from '../../../src/protocol/codec/index.ts'
 import {
   ApiVersionsRequest,
   ApiVersionsResponse,
-} from '../../../src/protocol/schema/api-versions.js'
-import { HeartbeatRequest, HeartbeatResponse } from '../../../src/protocol/schema/heartbeat.js'
-import { ProduceRequest, ProduceResponse } from '../../../src/protocol/schema/produce.js'
-import { requestFrame } from '../../support/network/server-fixture.js'
+} from '../../../src/protocol/schema/api-versions.ts'
+import { HeartbeatRequest, HeartbeatResponse } from '../../../src/protocol/schema/heartbeat.ts'
+import { ProduceRequest, ProduceResponse } from '../../../src/protocol/schema/produce.ts'
+import { requestFrame } from '../../support/network/server-fixture.ts'
 
 /** Handlers that respond when the test tells them to. */
 export class ScriptedHandlers {

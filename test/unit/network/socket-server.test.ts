@@ -1,11 +1,11 @@
 import t from 'tap'
-import { CLOSE_CONNECTION, handler } from '../../../src/network/handler.js'
-import { LargeRequests } from '../../../src/network/large-requests.js'
-import { ProduceRequest, ProduceResponse } from '../../../src/protocol/schema/produce.js'
-import { dispatchers, serverWith } from '../../support/network/server-fixture.js'
-import { ManualClock } from '../../support/storage/storage-fixture.js'
-import { until } from '../../support/until.js'
-import { heartbeat, produce, ScriptedHandlers } from './scripted-handlers.js'
+import { CLOSE_CONNECTION, handler } from '../../../src/network/handler.ts'
+import { LargeRequests } from '../../../src/network/large-requests.ts'
+import { ProduceRequest, ProduceResponse } from '../../../src/protocol/schema/produce.ts'
+import { dispatchers, serverWith } from '../../support/network/server-fixture.ts'
+import { ManualClock } from '../../support/storage/storage-fixture.ts'
+import { until } from '../../support/until.ts'
+import { heartbeat, produce, ScriptedHandlers } from './scripted-handlers.ts'
 
 t.test('requests wait until the server is ready', async (t) => {
   const script = new ScriptedHandlers()

@@ -1,8 +1,8 @@
 import t from 'tap'
-import { silentLogger } from '../../../src/env/logger.js'
-import { ExecutorFullError } from '../../../src/env/threads/executor.js'
-import { asKafkaError } from '../../../src/network/unexpected-error.js'
-import { ErrorCode, KafkaError } from '../../../src/protocol/errors.js'
+import { silentLogger } from '../../../src/env/logger.ts'
+import { ExecutorFullError } from '../../../src/env/threads/executor.ts'
+import { asKafkaError } from '../../../src/network/unexpected-error.ts'
+import { ErrorCode, KafkaError } from '../../../src/protocol/errors.ts'
 
 t.test('an unexpected error is mapped for the client and logged', async (t) => {
   const logged: unknown[] = []

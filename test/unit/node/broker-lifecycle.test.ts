@@ -1,12 +1,12 @@
 import t from 'tap'
-import { BrokerLifecycle } from '../../../src/broker/cluster/broker-lifecycle.js'
-import type { ControllerApi, ControllerChannel } from '../../../src/controller/channel.js'
-import { silentLogger } from '../../../src/env/logger.js'
-import { ErrorCode, KafkaError } from '../../../src/protocol/errors.js'
-import type { BrokerHeartbeatRequest } from '../../../src/protocol/schema/broker-heartbeat.js'
-import { assertMatch } from '../../support/assert-match.js'
-import { ManualClock } from '../../support/storage/storage-fixture.js'
-import { until } from '../../support/until.js'
+import { BrokerLifecycle } from '../../../src/broker/cluster/broker-lifecycle.ts'
+import type { ControllerApi, ControllerChannel } from '../../../src/controller/channel.ts'
+import { silentLogger } from '../../../src/env/logger.ts'
+import { ErrorCode, KafkaError } from '../../../src/protocol/errors.ts'
+import type { BrokerHeartbeatRequest } from '../../../src/protocol/schema/broker-heartbeat.ts'
+import { assertMatch } from '../../support/assert-match.ts'
+import { ManualClock } from '../../support/storage/storage-fixture.ts'
+import { until } from '../../support/until.ts'
 
 const HEARTBEAT_MS = 2000
 const REGISTRATION_TIMEOUT_MS = 60_000

@@ -1,13 +1,13 @@
 import { once } from 'node:events'
 import { connect } from 'node:net'
 import t from 'tap'
-import type { Clock } from '../../../src/env/time/clock.js'
-import { handler } from '../../../src/network/handler.js'
-import { ApiKey } from '../../../src/protocol/api-keys.js'
-import { HeartbeatRequest, HeartbeatResponse } from '../../../src/protocol/schema/heartbeat.js'
-import { requestFrame, serverWith } from '../../support/network/server-fixture.js'
-import { ManualClock } from '../../support/storage/storage-fixture.js'
-import type { Teardown } from '../../support/teardown.js'
+import type { Clock } from '../../../src/env/time/clock.ts'
+import { handler } from '../../../src/network/handler.ts'
+import { ApiKey } from '../../../src/protocol/api-keys.ts'
+import { HeartbeatRequest, HeartbeatResponse } from '../../../src/protocol/schema/heartbeat.ts'
+import { requestFrame, serverWith } from '../../support/network/server-fixture.ts'
+import { ManualClock } from '../../support/storage/storage-fixture.ts'
+import type { Teardown } from '../../support/teardown.ts'
 
 const GRACE_MS = 60_000
 

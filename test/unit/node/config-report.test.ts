@@ -1,19 +1,19 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { join, resolve, sep } from 'node:path'
 import t from 'tap'
-import { type Logger, silentLogger } from '../../../src/env/logger.js'
-import { BrokerConfig } from '../../../src/metadata/config/broker-config.js'
-import { brokerConfigs, samsaConfigs } from '../../../src/metadata/config/broker-configs.js'
-import { singleNodeProperties } from '../../../src/metadata/config/defaults.js'
-import { documentationOf } from '../../../src/metadata/config/documentation.js'
-import { groupConfigs } from '../../../src/metadata/config/group-configs.js'
-import { ConfigResourceType } from '../../../src/metadata/config/resource.js'
-import { topicConfigs } from '../../../src/metadata/config/topic-configs.js'
+import { type Logger, silentLogger } from '../../../src/env/logger.ts'
+import { BrokerConfig } from '../../../src/metadata/config/broker-config.ts'
+import { brokerConfigs, samsaConfigs } from '../../../src/metadata/config/broker-configs.ts'
+import { singleNodeProperties } from '../../../src/metadata/config/defaults.ts'
+import { documentationOf } from '../../../src/metadata/config/documentation.ts'
+import { groupConfigs } from '../../../src/metadata/config/group-configs.ts'
+import { ConfigResourceType } from '../../../src/metadata/config/resource.ts'
+import { topicConfigs } from '../../../src/metadata/config/topic-configs.ts'
 import {
   ResourceConfigReporter,
   reportConfig,
   reportDynamicConfig,
-} from '../../../src/node/config-report.js'
+} from '../../../src/node/config-report.ts'
 
 const sources = resolve('src')
 /** These files name client properties, some of which brokers also have. */

@@ -1,10 +1,10 @@
 import t from 'tap'
-import { type Logger, silentLogger } from '../../../src/env/logger.js'
-import { NetworkError } from '../../../src/env/net/network.js'
-import { VirtualClock } from '../../../src/env/time/virtual-clock.js'
-import { ConnectFailureLog } from '../../../src/node/connect-failure-log.js'
-import { ErrorCode, KafkaError } from '../../../src/protocol/errors.js'
-import { assertMatch } from '../../support/assert-match.js'
+import { type Logger, silentLogger } from '../../../src/env/logger.ts'
+import { NetworkError } from '../../../src/env/net/network.ts'
+import { VirtualClock } from '../../../src/env/time/virtual-clock.ts'
+import { ConnectFailureLog } from '../../../src/node/connect-failure-log.ts'
+import { ErrorCode, KafkaError } from '../../../src/protocol/errors.ts'
+import { assertMatch } from '../../support/assert-match.ts'
 
 const ADDRESS = { host: 'node-1', port: 9093 }
 const WRONG_PASSWORD = new KafkaError(ErrorCode.SASL_AUTHENTICATION_FAILED, 'invalid credentials')

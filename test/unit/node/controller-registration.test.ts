@@ -1,11 +1,11 @@
 import t from 'tap'
-import type { ControllerApi } from '../../../src/controller/channel.js'
-import { silentLogger } from '../../../src/env/logger.js'
-import { seededRandom } from '../../../src/env/random.js'
-import { MetadataState } from '../../../src/metadata/metadata-state.js'
-import { ControllerRegistration } from '../../../src/node/controller-registration.js'
-import { ManualClock } from '../../support/storage/storage-fixture.js'
-import { until } from '../../support/until.js'
+import type { ControllerApi } from '../../../src/controller/channel.ts'
+import { silentLogger } from '../../../src/env/logger.ts'
+import { seededRandom } from '../../../src/env/random.ts'
+import { MetadataState } from '../../../src/metadata/metadata-state.ts'
+import { ControllerRegistration } from '../../../src/node/controller-registration.ts'
+import { ManualClock } from '../../support/storage/storage-fixture.ts'
+import { until } from '../../support/until.ts'
 
 /** 3.7-IV0 */
 const FIRST_WITH_CONTROLLERS = 15

@@ -1,30 +1,30 @@
 import t from 'tap'
-import { LATEST_VERSION } from '../../../src/client/node-client.js'
-import { supportedFeatures } from '../../../src/metadata/features.js'
-import { apiName } from '../../../src/protocol/api-keys.js'
-import { ErrorCode } from '../../../src/protocol/errors.js'
+import { LATEST_VERSION } from '../../../src/client/node-client.ts'
+import { supportedFeatures } from '../../../src/metadata/features.ts'
+import { apiName } from '../../../src/protocol/api-keys.ts'
+import { ErrorCode } from '../../../src/protocol/errors.ts'
 import {
   BrokerRegistrationRequest,
   BrokerRegistrationResponse,
-} from '../../../src/protocol/schema/broker-registration.js'
+} from '../../../src/protocol/schema/broker-registration.ts'
 import {
   CreateTopicsRequest,
   CreateTopicsResponse,
-} from '../../../src/protocol/schema/create-topics.js'
+} from '../../../src/protocol/schema/create-topics.ts'
 import {
   DescribeClusterRequest,
   DescribeClusterResponse,
-} from '../../../src/protocol/schema/describe-cluster.js'
+} from '../../../src/protocol/schema/describe-cluster.ts'
 import {
   DescribeQuorumRequest,
   DescribeQuorumResponse,
-} from '../../../src/protocol/schema/describe-quorum.js'
+} from '../../../src/protocol/schema/describe-quorum.ts'
 import {
   UpdateRaftVoterRequest,
   UpdateRaftVoterResponse,
-} from '../../../src/protocol/schema/update-raft-voter.js'
-import { assertMatch } from '../../support/assert-match.js'
-import { CLUSTER_ID, Controllers, IDS } from './controllers.js'
+} from '../../../src/protocol/schema/update-raft-voter.ts'
+import { assertMatch } from '../../support/assert-match.ts'
+import { CLUSTER_ID, Controllers, IDS } from './controllers.ts'
 
 /** Types of endpoints (KIP-919). */
 const BROKER = 1

@@ -1,16 +1,16 @@
-import { LATEST_VERSION } from '../../../src/client/node-client.js'
-import { SocketTransport } from '../../../src/client/socket-transport.js'
-import { MemoryDisk } from '../../../src/env/disk/memory-disk.js'
-import { silentLogger } from '../../../src/env/logger.js'
-import { seededRandom } from '../../../src/env/random.js'
-import { inlineExecutor } from '../../../src/env/threads/executor.js'
-import { ControllerServer } from '../../../src/node/controller-server.js'
+import { LATEST_VERSION } from '../../../src/client/node-client.ts'
+import { SocketTransport } from '../../../src/client/socket-transport.ts'
+import { MemoryDisk } from '../../../src/env/disk/memory-disk.ts'
+import { silentLogger } from '../../../src/env/logger.ts'
+import { seededRandom } from '../../../src/env/random.ts'
+import { inlineExecutor } from '../../../src/env/threads/executor.ts'
+import { ControllerServer } from '../../../src/node/controller-server.ts'
 import {
   ApiVersionsRequest,
   ApiVersionsResponse,
-} from '../../../src/protocol/schema/api-versions.js'
-import type { Teardown } from '../../support/teardown.js'
-import { VirtualWorld } from '../../support/virtual-world.js'
+} from '../../../src/protocol/schema/api-versions.ts'
+import type { Teardown } from '../../support/teardown.ts'
+import { VirtualWorld } from '../../support/virtual-world.ts'
 
 export const CLUSTER_ID = 'c2Ftc2EtdGVzdC1jbHVzdA'
 export const IDS = [1, 2, 3]

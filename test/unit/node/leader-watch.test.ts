@@ -1,9 +1,9 @@
 import t from 'tap'
-import { silentLogger } from '../../../src/env/logger.js'
-import { LeaderWatch } from '../../../src/node/leader-watch.js'
-import { parseQuorumVoters } from '../../../src/raft/quorum.js'
-import { assertMatch } from '../../support/assert-match.js'
-import { VirtualWorld } from '../../support/virtual-world.js'
+import { silentLogger } from '../../../src/env/logger.ts'
+import { LeaderWatch } from '../../../src/node/leader-watch.ts'
+import { parseQuorumVoters } from '../../../src/raft/quorum.ts'
+import { assertMatch } from '../../support/assert-match.ts'
+import { VirtualWorld } from '../../support/virtual-world.ts'
 
 function watch(voters: readonly string[], isTakenForLeader = false) {
   const world = new VirtualWorld()

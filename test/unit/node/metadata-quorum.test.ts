@@ -1,23 +1,23 @@
 import t from 'tap'
-import { MemoryDisk } from '../../../src/env/disk/memory-disk.js'
-import { silentLogger } from '../../../src/env/logger.js'
-import { seededRandom } from '../../../src/env/random.js'
-import { inlineExecutor } from '../../../src/env/threads/executor.js'
-import { BrokerConfig } from '../../../src/metadata/config/broker-config.js'
-import { handler } from '../../../src/network/handler.js'
-import { openMetadataQuorum } from '../../../src/node/metadata-quorum.js'
-import { ErrorCode } from '../../../src/protocol/errors.js'
+import { MemoryDisk } from '../../../src/env/disk/memory-disk.ts'
+import { silentLogger } from '../../../src/env/logger.ts'
+import { seededRandom } from '../../../src/env/random.ts'
+import { inlineExecutor } from '../../../src/env/threads/executor.ts'
+import { BrokerConfig } from '../../../src/metadata/config/broker-config.ts'
+import { handler } from '../../../src/network/handler.ts'
+import { openMetadataQuorum } from '../../../src/node/metadata-quorum.ts'
+import { ErrorCode } from '../../../src/protocol/errors.ts'
 import {
   ApiVersionsRequest,
   ApiVersionsResponse,
-} from '../../../src/protocol/schema/api-versions.js'
-import type { RaftDriver } from '../../../src/raft/driver.js'
-import { quorumHandlers } from '../../../src/raft/wire/handlers.js'
-import type { NetworkTransport } from '../../../src/raft/wire/network-transport.js'
-import { openLogManager } from '../../../src/storage/directories/disk-log-manager.js'
-import { DEFAULT_LOG_CONFIG } from '../../../src/storage/log/log-config.js'
-import type { Teardown } from '../../support/teardown.js'
-import { VirtualWorld } from '../../support/virtual-world.js'
+} from '../../../src/protocol/schema/api-versions.ts'
+import type { RaftDriver } from '../../../src/raft/driver.ts'
+import { quorumHandlers } from '../../../src/raft/wire/handlers.ts'
+import type { NetworkTransport } from '../../../src/raft/wire/network-transport.ts'
+import { openLogManager } from '../../../src/storage/directories/disk-log-manager.ts'
+import { DEFAULT_LOG_CONFIG } from '../../../src/storage/log/log-config.ts'
+import type { Teardown } from '../../support/teardown.ts'
+import { VirtualWorld } from '../../support/virtual-world.ts'
 
 const CLUSTER_ID = 'c2Ftc2EtdGVzdC1jbHVzdA'
 const BROKER = 11
@@ -34,11 +34,10 @@ class Replicas {
   readonly warnings: string[] = []
   readonly #disks = new Map<number, MemoryDisk>()
   readonly #running = new Map<number, () => Promise<void>>()
+  readonly world
 
-  constructor(
-    t: Teardown,
-    readonly world = new VirtualWorld(),
-  ) {
+  constructor(t: Teardown, world = new VirtualWorld()) {
+    this.world = world
     t.teardown(async () => {
       for (const id of this.#running.keys()) await this.stop(id)
     })

@@ -1,19 +1,19 @@
 import t from 'tap'
-import { LATEST_VERSION } from '../../../src/client/node-client.js'
-import { ErrorCode } from '../../../src/protocol/errors.js'
+import { LATEST_VERSION } from '../../../src/client/node-client.ts'
+import { ErrorCode } from '../../../src/protocol/errors.ts'
 import {
   AddRaftVoterRequest,
   AddRaftVoterResponse,
-} from '../../../src/protocol/schema/add-raft-voter.js'
+} from '../../../src/protocol/schema/add-raft-voter.ts'
 import {
   RemoveRaftVoterRequest,
   RemoveRaftVoterResponse,
-} from '../../../src/protocol/schema/remove-raft-voter.js'
+} from '../../../src/protocol/schema/remove-raft-voter.ts'
 import {
   UpdateFeaturesRequest,
   UpdateFeaturesResponse,
-} from '../../../src/protocol/schema/update-features.js'
-import { CLUSTER_ID, Controllers, IDS } from './controllers.js'
+} from '../../../src/protocol/schema/update-features.ts'
+import { CLUSTER_ID, Controllers, IDS } from './controllers.ts'
 
 const BOOTSTRAP = {
   'controller.quorum.voters': '',

@@ -1,10 +1,10 @@
 import t from 'tap'
-import { ApiKey } from '../../../src/protocol/api-keys.js'
-import { decodeResponseFrame } from '../../../src/protocol/codec/headers.js'
-import { FetchResponse } from '../../../src/protocol/schema/fetch.js'
-import { batchOf, bodyOf, createFixture, VERSION } from '../../support/broker/fetch-fixture.js'
-import { requestFrame, serverWith } from '../../support/network/server-fixture.js'
-import { MEGABYTE } from '../../support/storage/storage-fixture.js'
+import { ApiKey } from '../../../src/protocol/api-keys.ts'
+import { decodeResponseFrame } from '../../../src/protocol/codec/headers.ts'
+import { FetchResponse } from '../../../src/protocol/schema/fetch.ts'
+import { batchOf, bodyOf, createFixture, VERSION } from '../../support/broker/fetch-fixture.ts'
+import { requestFrame, serverWith } from '../../support/network/server-fixture.ts'
+import { MEGABYTE } from '../../support/storage/storage-fixture.ts'
 
 const BATCHES = 30
 const PIPELINED = [0, 7, 13]

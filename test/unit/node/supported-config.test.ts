@@ -1,7 +1,7 @@
 import t from 'tap'
-import { BrokerConfig } from '../../../src/metadata/config/broker-config.js'
-import { singleNodeProperties } from '../../../src/metadata/config/defaults.js'
-import { requireSupported } from '../../../src/node/supported-config.js'
+import { BrokerConfig } from '../../../src/metadata/config/broker-config.ts'
+import { singleNodeProperties } from '../../../src/metadata/config/defaults.ts'
+import { requireSupported } from '../../../src/node/supported-config.ts'
 
 const CLASSES = 'org.apache.kafka.coordinator.group.assignor'
 

@@ -1,29 +1,29 @@
 import t from 'tap'
-import { ApiKey, apiName } from '../../../src/protocol/api-keys.js'
-import { apis } from '../../../src/protocol/apis.js'
+import { ApiKey, apiName } from '../../../src/protocol/api-keys.ts'
+import { apis } from '../../../src/protocol/apis.ts'
 import {
   decodeRequestHeader,
   encodeRequestFrame,
   encodeResponseFrame,
   requestHeaderVersion,
   responseHeaderVersion,
-} from '../../../src/protocol/codec/headers.js'
-import { decode, encodeToBuffer } from '../../../src/protocol/codec/index.js'
-import { ErrorCode, errorName, KafkaError } from '../../../src/protocol/errors.js'
+} from '../../../src/protocol/codec/headers.ts'
+import { decode, encodeToBuffer } from '../../../src/protocol/codec/index.ts'
+import { ErrorCode, errorName, KafkaError } from '../../../src/protocol/errors.ts'
 import {
   groupRecords,
   metadataRecords,
   shareStateRecords,
   transactionRecords,
-} from '../../../src/protocol/record-types.js'
-import { ApiVersionsRequest } from '../../../src/protocol/schema/api-versions.js'
-import { FetchResponse } from '../../../src/protocol/schema/fetch.js'
-import { HeartbeatRequest, HeartbeatResponse } from '../../../src/protocol/schema/heartbeat.js'
-import { MetadataRequest } from '../../../src/protocol/schema/metadata.js'
-import { contextOf } from '../../../src/tools/capture/annotate/context.js'
-import { annotate } from '../../../src/tools/capture/annotate/message.js'
-import { assertMatch } from '../../support/assert-match.js'
-import { allMessages } from '../../support/protocol/all-messages.js'
+} from '../../../src/protocol/record-types.ts'
+import { ApiVersionsRequest } from '../../../src/protocol/schema/api-versions.ts'
+import { FetchResponse } from '../../../src/protocol/schema/fetch.ts'
+import { HeartbeatRequest, HeartbeatResponse } from '../../../src/protocol/schema/heartbeat.ts'
+import { MetadataRequest } from '../../../src/protocol/schema/metadata.ts'
+import { contextOf } from '../../../src/tools/capture/annotate/context.ts'
+import { annotate } from '../../../src/tools/capture/annotate/message.ts'
+import { assertMatch } from '../../support/assert-match.ts'
+import { allMessages } from '../../support/protocol/all-messages.ts'
 
 t.test('the registry', async (t) => {
   t.test('has every API except the four ZooKeeper APIs', async (t) => {

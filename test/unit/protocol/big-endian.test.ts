@@ -8,7 +8,7 @@ import {
   writeBigInt64,
   writeInt32,
   writeInt64,
-} from '../../../src/protocol/big-endian.js'
+} from '../../../src/protocol/big-endian.ts'
 
 t.test('integers are read as Buffer reads them', async (t) => {
   const bytes = Buffer.from('00017f80ffff8000007fffffff0102', 'hex')

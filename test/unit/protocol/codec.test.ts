@@ -27,7 +27,7 @@ import {
   uuid,
   Writer,
   ZERO_UUID,
-} from '../../../src/protocol/codec/index.js'
+} from '../../../src/protocol/codec/index.ts'
 
 const hex = (text: string) => Buffer.from(text.replaceAll(' ', ''), 'hex')
 

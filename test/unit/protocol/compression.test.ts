@@ -2,17 +2,17 @@ import { randomBytes } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import { gzipSync } from 'node:zlib'
 import t from 'tap'
-import { seededRandom } from '../../../src/env/random.js'
-import { ErrorCode, KafkaError } from '../../../src/protocol/errors.js'
-import { CompressionType } from '../../../src/protocol/records/batch.js'
+import { seededRandom } from '../../../src/env/random.ts'
+import { ErrorCode, KafkaError } from '../../../src/protocol/errors.ts'
+import { CompressionType } from '../../../src/protocol/records/batch.ts'
 import {
   COMPRESSION_NAMES,
   compress,
   decompress,
-} from '../../../src/protocol/records/compression.js'
-import { xxHash32 } from '../../../src/protocol/records/lz4.js'
-import { TooLargeError } from '../../../src/protocol/records/record-error.js'
-import { ciOrSoak } from '../../support/soak.js'
+} from '../../../src/protocol/records/compression.ts'
+import { xxHash32 } from '../../../src/protocol/records/lz4.ts'
+import { TooLargeError } from '../../../src/protocol/records/record-error.ts'
+import { ciOrSoak } from '../../support/soak.ts'
 
 const CORRUPT = { code: ErrorCode.CORRUPT_MESSAGE }
 const MEGABYTE = 1024 * 1024

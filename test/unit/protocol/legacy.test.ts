@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { gzipSync } from 'node:zlib'
 import t from 'tap'
-import { ErrorCode } from '../../../src/protocol/errors.js'
+import { ErrorCode } from '../../../src/protocol/errors.ts'
 import {
   batchesOf,
   buildBatch,
@@ -14,14 +14,14 @@ import {
   recordsOf,
   TimestampType,
   timestampType,
-} from '../../../src/protocol/records/index.js'
-import type { LegacyMagic } from '../../../src/protocol/records/legacy/message.js'
-import { crc32, isPlain, type LegacyMessage } from '../../../src/protocol/records/legacy/message.js'
+} from '../../../src/protocol/records/index.ts'
+import type { LegacyMagic } from '../../../src/protocol/records/legacy/message.ts'
+import { crc32, isPlain, type LegacyMessage } from '../../../src/protocol/records/legacy/message.ts'
 import {
   messagesOf,
   unwrapMessages,
   writeMessageSet,
-} from '../../../src/protocol/records/legacy/message-set.js'
+} from '../../../src/protocol/records/legacy/message-set.ts'
 
 /** A message set written by Apache Kafka 3.9; see test/golden/GoldenLegacy.java. */
 interface Golden {

@@ -1,5 +1,5 @@
 import t from 'tap'
-import { nameMatcher } from '../../../src/protocol/name-matcher.js'
+import { nameMatcher } from '../../../src/protocol/name-matcher.ts'
 
 t.test('a pattern that needs backtracking matches, and cannot hang', async (t) => {
   const matches = nameMatcher('/^(?!b)(a+)+$/')

@@ -1,8 +1,8 @@
 import t from 'tap'
-import { seededRandom } from '../../../src/env/random.js'
-import { MAX_FIELDS, otlpPoints } from '../../../src/protocol/otlp/metrics.js'
-import { ProtobufError } from '../../../src/protocol/otlp/protobuf.js'
-import { counter, field, gauge, metricsData, numeric } from './otlp-message.js'
+import { seededRandom } from '../../../src/env/random.ts'
+import { MAX_FIELDS, otlpPoints } from '../../../src/protocol/otlp/metrics.ts'
+import { ProtobufError } from '../../../src/protocol/otlp/protobuf.ts'
+import { counter, field, gauge, metricsData, numeric } from './otlp-message.ts'
 
 const MESSAGE = metricsData(
   { client_rack: 'r1' },

@@ -1,11 +1,11 @@
 import t from 'tap'
-import { seededRandom } from '../../../src/env/random.js'
-import { HEADER_SIZE } from '../../../src/protocol/records/batch.js'
-import { buildBatch } from '../../../src/protocol/records/builder.js'
-import { emptyOutline, readOutline } from '../../../src/protocol/records/record-scan.js'
-import { surveyRecords } from '../../../src/protocol/records/record-survey.js'
-import { VarintReader } from '../../../src/protocol/records/varint.js'
-import { ciOrSoak } from '../../support/soak.js'
+import { seededRandom } from '../../../src/env/random.ts'
+import { HEADER_SIZE } from '../../../src/protocol/records/batch.ts'
+import { buildBatch } from '../../../src/protocol/records/builder.ts'
+import { emptyOutline, readOutline } from '../../../src/protocol/records/record-scan.ts'
+import { surveyRecords } from '../../../src/protocol/records/record-survey.ts'
+import { VarintReader } from '../../../src/protocol/records/varint.ts'
+import { ciOrSoak } from '../../support/soak.ts'
 
 const NOW = 1_700_000_000_000
 const random = seededRandom(18)

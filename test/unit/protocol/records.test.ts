@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t from 'tap'
-import { ErrorCode, type KafkaError } from '../../../src/protocol/errors.js'
+import { ErrorCode, type KafkaError } from '../../../src/protocol/errors.ts'
 import {
   baseOffset,
   batchesOf,
@@ -25,29 +25,29 @@ import {
   setPartitionLeaderEpoch,
   TimestampType,
   timestampType,
-} from '../../../src/protocol/records/batch.js'
+} from '../../../src/protocol/records/batch.ts'
 import {
   type BatchInput,
   buildBatch,
   type RecordInput,
-} from '../../../src/protocol/records/builder.js'
-import { COMPRESSION_NAMES } from '../../../src/protocol/records/compression.js'
+} from '../../../src/protocol/records/builder.ts'
+import { COMPRESSION_NAMES } from '../../../src/protocol/records/compression.ts'
 import {
   buildControlBatch,
   buildEndTxnMarker,
   ControlRecordType,
   controlRecordType,
   endTxnMarkerCoordinatorEpoch,
-} from '../../../src/protocol/records/control-records.js'
-import { crc32c } from '../../../src/protocol/records/crc32c.js'
-import { forEachRecord, type LogRecord, recordsOf } from '../../../src/protocol/records/record.js'
+} from '../../../src/protocol/records/control-records.ts'
+import { crc32c } from '../../../src/protocol/records/crc32c.ts'
+import { forEachRecord, type LogRecord, recordsOf } from '../../../src/protocol/records/record.ts'
 import {
   sizeOfVarint,
   sizeOfVarlong,
   VarintReader,
   writeVarint,
   writeVarlong,
-} from '../../../src/protocol/records/varint.js'
+} from '../../../src/protocol/records/varint.ts'
 
 /** Batches that Apache Kafka built; test/golden/GoldenBatches.java wrote them. */
 const golden = new Map(

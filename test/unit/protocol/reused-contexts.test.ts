@@ -1,13 +1,13 @@
 import { readFileSync } from 'node:fs'
 import zlib from 'node:zlib'
 import t from 'tap'
-import { type Random, seededRandom } from '../../../src/env/random.js'
-import { reusingContext } from '../../../src/env/reused-zlib.js'
-import type { Codec } from '../../../src/protocol/records/codec.js'
-import { gzip } from '../../../src/protocol/records/gzip.js'
-import { zstd, zstdCodec } from '../../../src/protocol/records/zstd.js'
-import { zstdFrames } from '../../../src/protocol/records/zstd-frame.js'
-import { wasmZstd } from '../../../src/protocol/records/zstd-wasm.js'
+import { type Random, seededRandom } from '../../../src/env/random.ts'
+import { reusingContext } from '../../../src/env/reused-zlib.ts'
+import type { Codec } from '../../../src/protocol/records/codec.ts'
+import { gzip } from '../../../src/protocol/records/gzip.ts'
+import { zstd, zstdCodec } from '../../../src/protocol/records/zstd.ts'
+import { zstdFrames } from '../../../src/protocol/records/zstd-frame.ts'
+import { wasmZstd } from '../../../src/protocol/records/zstd-wasm.ts'
 
 const INPUTS = Number(process.env.COMPRESSED_INPUTS ?? 400)
 const output = Buffer.alloc(16 * 1024)

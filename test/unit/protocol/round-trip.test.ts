@@ -1,17 +1,17 @@
 import { inspect, isDeepStrictEqual } from 'node:util'
 import t from 'tap'
-import { seededRandom } from '../../../src/env/random.js'
+import { seededRandom } from '../../../src/env/random.ts'
 import {
   type AnyMessage,
   DecodeError,
   decode,
   encode,
   encodeToBuffer,
-} from '../../../src/protocol/codec/index.js'
-import { annotate } from '../../../src/tools/capture/annotate/message.js'
-import { everyVersion } from '../../support/protocol/all-messages.js'
-import { randomMessage } from '../../support/protocol/random-message.js'
-import { ciOrSoak } from '../../support/soak.js'
+} from '../../../src/protocol/codec/index.ts'
+import { annotate } from '../../../src/tools/capture/annotate/message.ts'
+import { everyVersion } from '../../support/protocol/all-messages.ts'
+import { randomMessage } from '../../support/protocol/random-message.ts'
+import { ciOrSoak } from '../../support/soak.ts'
 
 const SEED = 4_3_1
 

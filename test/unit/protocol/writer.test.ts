@@ -1,5 +1,5 @@
 import t from 'tap'
-import { INITIAL_BYTES, Writer } from '../../../src/protocol/codec/writer.js'
+import { INITIAL_BYTES, Writer } from '../../../src/protocol/codec/writer.ts'
 
 const hex = (chunks: Buffer[]) => Buffer.concat(chunks).toString('hex')
 

@@ -1,7 +1,7 @@
 import t from 'tap'
-import { VirtualClock } from '../../../src/env/time/virtual-clock.js'
-import { ErrorCode } from '../../../src/protocol/errors.js'
-import { CommitWaits } from '../../../src/raft/commit-waits.js'
+import { VirtualClock } from '../../../src/env/time/virtual-clock.ts'
+import { ErrorCode } from '../../../src/protocol/errors.ts'
+import { CommitWaits } from '../../../src/raft/commit-waits.ts'
 
 t.test('a wait resolves on commit, or rejects with the reason', async (t) => {
   const clock = new VirtualClock(0)

@@ -1,9 +1,9 @@
 import t from 'tap'
-import { silentLogger } from '../../../src/env/logger.js'
-import { seededRandom } from '../../../src/env/random.js'
-import { SimulatedDisk } from '../../../src/env/simulated/simulated-disk.js'
-import { VirtualClock } from '../../../src/env/time/virtual-clock.js'
-import { ErrorCode } from '../../../src/protocol/errors.js'
+import { silentLogger } from '../../../src/env/logger.ts'
+import { seededRandom } from '../../../src/env/random.ts'
+import { SimulatedDisk } from '../../../src/env/simulated/simulated-disk.ts'
+import { VirtualClock } from '../../../src/env/time/virtual-clock.ts'
+import { ErrorCode } from '../../../src/protocol/errors.ts'
 import {
   type CommittedBatch,
   type LeaderAndEpoch,
@@ -11,14 +11,14 @@ import {
   type OffsetAndEpoch,
   type RaftListener,
   type Snapshot,
-} from '../../../src/raft/client.js'
-import type { RaftResponse } from '../../../src/raft/core/messages.js'
-import type { RaftDriver } from '../../../src/raft/driver.js'
-import { METADATA_DIRECTORY, openQuorum, type QuorumOptions } from '../../../src/raft/quorum.js'
-import { buildDataBatch, entryBatches, readControlState } from '../../../src/raft/records.js'
-import { snapshotFileName } from '../../../src/raft/snapshot-files.js'
-import { openMetadataLog } from '../../support/metadata-log.js'
-import { beginQuorumEpoch, fetchResponse } from '../../support/raft/core/replica-fixture.js'
+} from '../../../src/raft/client.ts'
+import type { RaftResponse } from '../../../src/raft/core/messages.ts'
+import type { RaftDriver } from '../../../src/raft/driver.ts'
+import { METADATA_DIRECTORY, openQuorum, type QuorumOptions } from '../../../src/raft/quorum.ts'
+import { buildDataBatch, entryBatches, readControlState } from '../../../src/raft/records.ts'
+import { snapshotFileName } from '../../../src/raft/snapshot-files.ts'
+import { openMetadataLog } from '../../support/metadata-log.ts'
+import { beginQuorumEpoch, fetchResponse } from '../../support/raft/core/replica-fixture.ts'
 
 const LOG_DIRECTORY = '/data'
 const DIRECTORY = `${LOG_DIRECTORY}/${METADATA_DIRECTORY}`

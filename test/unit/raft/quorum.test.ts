@@ -1,26 +1,26 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t from 'tap'
-import type { Disk } from '../../../src/env/disk/disk.js'
-import { MemoryDisk } from '../../../src/env/disk/memory-disk.js'
-import { silentLogger } from '../../../src/env/logger.js'
-import { seededRandom } from '../../../src/env/random.js'
-import { systemClock, systemClocks } from '../../../src/env/time/clock.js'
-import { ErrorCode } from '../../../src/protocol/errors.js'
-import type { CommittedBatch, LeaderAndEpoch, RaftListener } from '../../../src/raft/client.js'
-import type { RaftDriver } from '../../../src/raft/driver.js'
-import { formatMetadataDirectory, readBootstrapCheckpoint } from '../../../src/raft/format.js'
+import type { Disk } from '../../../src/env/disk/disk.ts'
+import { MemoryDisk } from '../../../src/env/disk/memory-disk.ts'
+import { silentLogger } from '../../../src/env/logger.ts'
+import { seededRandom } from '../../../src/env/random.ts'
+import { systemClock, systemClocks } from '../../../src/env/time/clock.ts'
+import { ErrorCode } from '../../../src/protocol/errors.ts'
+import type { CommittedBatch, LeaderAndEpoch, RaftListener } from '../../../src/raft/client.ts'
+import type { RaftDriver } from '../../../src/raft/driver.ts'
+import { formatMetadataDirectory, readBootstrapCheckpoint } from '../../../src/raft/format.ts'
 import {
   METADATA_DIRECTORY,
   openQuorum,
   parseQuorumVoters,
   type QuorumOptions,
-} from '../../../src/raft/quorum.js'
-import { encodeEntries } from '../../../src/raft/records.js'
-import { VoterSet } from '../../../src/raft/voter-set.js'
-import { assertMatch } from '../../support/assert-match.js'
-import { openMetadataLog } from '../../support/metadata-log.js'
-import { until } from '../../support/until.js'
+} from '../../../src/raft/quorum.ts'
+import { encodeEntries } from '../../../src/raft/records.ts'
+import { VoterSet } from '../../../src/raft/voter-set.ts'
+import { assertMatch } from '../../support/assert-match.ts'
+import { openMetadataLog } from '../../support/metadata-log.ts'
+import { until } from '../../support/until.ts'
 
 const LOG_DIRECTORY = '/data'
 const DIRECTORY = `${LOG_DIRECTORY}/${METADATA_DIRECTORY}`

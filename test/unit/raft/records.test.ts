@@ -1,7 +1,7 @@
 import t from 'tap'
-import type { Entries } from '../../../src/raft/core/effects.js'
-import { encodeEntries } from '../../../src/raft/records.js'
-import { KRAFT_VERSIONS, type Voter, VoterSet } from '../../../src/raft/voter-set.js'
+import type { Entries } from '../../../src/raft/core/effects.ts'
+import { encodeEntries } from '../../../src/raft/records.ts'
+import { KRAFT_VERSIONS, type Voter, VoterSet } from '../../../src/raft/voter-set.ts'
 
 const voter = (id: number, directoryId: string, port: number): Voter => ({
   id,

@@ -1,12 +1,12 @@
 import t from 'tap'
-import { ErrorCode, KafkaError } from '../../../src/protocol/errors.js'
-import type { FetchResponse, RaftResponse } from '../../../src/raft/core/messages.js'
-import { buildDataBatch } from '../../../src/raft/records.js'
-import { Replies } from '../../../src/raft/replies.js'
-import type { Snapshots } from '../../../src/raft/snapshots.js'
-import type { RaftLog } from '../../../src/raft/storage.js'
-import { assertMatch } from '../../support/assert-match.js'
-import { fetchResponse } from '../../support/raft/core/replica-fixture.js'
+import { ErrorCode, KafkaError } from '../../../src/protocol/errors.ts'
+import type { FetchResponse, RaftResponse } from '../../../src/raft/core/messages.ts'
+import { buildDataBatch } from '../../../src/raft/records.ts'
+import { Replies } from '../../../src/raft/replies.ts'
+import type { Snapshots } from '../../../src/raft/snapshots.ts'
+import type { RaftLog } from '../../../src/raft/storage.ts'
+import { assertMatch } from '../../support/assert-match.ts'
+import { fetchResponse } from '../../support/raft/core/replica-fixture.ts'
 
 const entry = buildDataBatch([Buffer.from('a')], { baseOffset: 5, epoch: 1, timestampMs: 0 })
 

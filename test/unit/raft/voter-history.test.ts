@@ -1,9 +1,9 @@
 import t from 'tap'
-import { buildControlBatch, ControlRecordType } from '../../../src/protocol/records/index.js'
-import { encodeSnapshotHeader, entryBatches, readControlState } from '../../../src/raft/records.js'
-import { VoterHistory } from '../../../src/raft/voter-history.js'
-import { VoterSet } from '../../../src/raft/voter-set.js'
-import { assertMatch } from '../../support/assert-match.js'
+import { buildControlBatch, ControlRecordType } from '../../../src/protocol/records/index.ts'
+import { encodeSnapshotHeader, entryBatches, readControlState } from '../../../src/raft/records.ts'
+import { VoterHistory } from '../../../src/raft/voter-history.ts'
+import { VoterSet } from '../../../src/raft/voter-set.ts'
+import { assertMatch } from '../../support/assert-match.ts'
 
 const NOTHING = readControlState([])
 

@@ -1,9 +1,9 @@
 import t from 'tap'
-import { seededRandom } from '../../../src/env/random.js'
-import { MetadataState } from '../../../src/metadata/metadata-state.js'
-import { tokenHmac, tokenLookup } from '../../../src/security/delegation-tokens.js'
-import { scramCredential } from '../../../src/security/sasl/scram/formulas.js'
-import { ManualClock } from '../../support/storage/storage-fixture.js'
+import { seededRandom } from '../../../src/env/random.ts'
+import { MetadataState } from '../../../src/metadata/metadata-state.ts'
+import { tokenHmac, tokenLookup } from '../../../src/security/delegation-tokens.ts'
+import { scramCredential } from '../../../src/security/sasl/scram/formulas.ts'
+import { ManualClock } from '../../support/storage/storage-fixture.ts'
 
 const TOKEN = {
   owner: 'User:alice',

@@ -1,9 +1,9 @@
 import t from 'tap'
-import { type Disk, DiskError } from '../../../src/env/disk/disk.js'
-import { silentLogger } from '../../../src/env/logger.js'
-import { ErrorCode } from '../../../src/protocol/errors.js'
-import { openLogManager } from '../../../src/storage/directories/disk-log-manager.js'
-import { completed } from '../../../src/util/completed.js'
+import { type Disk, DiskError } from '../../../src/env/disk/disk.ts'
+import { silentLogger } from '../../../src/env/logger.ts'
+import { ErrorCode } from '../../../src/protocol/errors.ts'
+import { openLogManager } from '../../../src/storage/directories/disk-log-manager.ts'
+import { completed } from '../../../src/util/completed.ts'
 import {
   append,
   batchOf,
@@ -13,7 +13,7 @@ import {
   startManager,
   TOPIC_ID,
   valuesOf,
-} from '../../support/storage/storage-fixture.js'
+} from '../../support/storage/storage-fixture.ts'
 
 const ORDERS = { topic: 'orders', partition: 0 }
 const PATH = '/data/orders-0'

@@ -1,12 +1,12 @@
 import t from 'tap'
-import { ErrorCode } from '../../../src/protocol/errors.js'
+import { ErrorCode } from '../../../src/protocol/errors.ts'
 import {
   append,
   batchOf,
   errorOf,
   MEGABYTE,
   openMemoryLog,
-} from '../../support/storage/storage-fixture.js'
+} from '../../support/storage/storage-fixture.ts'
 
 t.test('corrupt batches are not returned, and the log stays usable', async (t) => {
   const { log, disk } = await openMemoryLog()

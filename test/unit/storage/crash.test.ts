@@ -1,20 +1,20 @@
 import t from 'tap'
-import type { Disk } from '../../../src/env/disk/disk.js'
-import { type Random, seededRandom } from '../../../src/env/random.js'
-import { SimulatedDisk } from '../../../src/env/simulated/simulated-disk.js'
-import { VirtualClock } from '../../../src/env/time/virtual-clock.js'
-import { openLogManager } from '../../../src/storage/directories/disk-log-manager.js'
-import type { LogManager } from '../../../src/storage/directories/log-manager.js'
-import { AppendOrigin, type Log } from '../../../src/storage/log/log.js'
-import { ProcessClock } from '../../support/process-clock.js'
-import { ciOrSoak } from '../../support/soak.js'
+import type { Disk } from '../../../src/env/disk/disk.ts'
+import { type Random, seededRandom } from '../../../src/env/random.ts'
+import { SimulatedDisk } from '../../../src/env/simulated/simulated-disk.ts'
+import { VirtualClock } from '../../../src/env/time/virtual-clock.ts'
+import { openLogManager } from '../../../src/storage/directories/disk-log-manager.ts'
+import type { LogManager } from '../../../src/storage/directories/log-manager.ts'
+import { AppendOrigin, type Log } from '../../../src/storage/log/log.ts'
+import { ProcessClock } from '../../support/process-clock.ts'
+import { ciOrSoak } from '../../support/soak.ts'
 import {
   batchOf,
   logConfig,
   managerOptions,
   TOPIC_ID,
   valuesOf,
-} from '../../support/storage/storage-fixture.js'
+} from '../../support/storage/storage-fixture.ts'
 
 const SEEDS = ciOrSoak(15, 40)
 const RESTARTS = 4
@@ -41,8 +41,10 @@ class Machine {
   readonly #disk: SimulatedDisk
   #process: ProcessClock | undefined
   #sequence = 0
+  readonly random: Random
 
-  constructor(readonly random: Random) {
+  constructor(random: Random) {
+    this.random = random
     this.#disk = new SimulatedDisk(random)
   }
 

@@ -1,15 +1,15 @@
 import t from 'tap'
-import { seededRandom } from '../../../src/env/random.js'
-import { ErrorCode } from '../../../src/protocol/errors.js'
-import { setBaseOffset, setPartitionLeaderEpoch } from '../../../src/protocol/records/batch.js'
-import { DEFAULT_CLEANER_CONFIG } from '../../../src/storage/cleaner/cleaner-config.js'
-import type { LogManagerOptions } from '../../../src/storage/directories/log-manager.js'
-import { readIfRetained } from '../../../src/storage/log/log.js'
-import type { LogConfig } from '../../../src/storage/log/log-config.js'
-import type { PartitionLog } from '../../../src/storage/log/partition-log.js'
-import { completed } from '../../../src/util/completed.js'
-import { endTxn, keyed } from '../../support/storage/cleaner/cleaner-fixture.js'
-import { SimulatedMachine } from '../../support/storage/simulated-machine.js'
+import { seededRandom } from '../../../src/env/random.ts'
+import { ErrorCode } from '../../../src/protocol/errors.ts'
+import { setBaseOffset, setPartitionLeaderEpoch } from '../../../src/protocol/records/batch.ts'
+import { DEFAULT_CLEANER_CONFIG } from '../../../src/storage/cleaner/cleaner-config.ts'
+import type { LogManagerOptions } from '../../../src/storage/directories/log-manager.ts'
+import { readIfRetained } from '../../../src/storage/log/log.ts'
+import type { LogConfig } from '../../../src/storage/log/log-config.ts'
+import type { PartitionLog } from '../../../src/storage/log/partition-log.ts'
+import { completed } from '../../../src/util/completed.ts'
+import { endTxn, keyed } from '../../support/storage/cleaner/cleaner-fixture.ts'
+import { SimulatedMachine } from '../../support/storage/simulated-machine.ts'
 import {
   append,
   errorOf,
@@ -17,7 +17,7 @@ import {
   MEGABYTE,
   TOPIC_ID,
   valuesOf,
-} from '../../support/storage/storage-fixture.js'
+} from '../../support/storage/storage-fixture.ts'
 
 const EPOCH_FILE = '/data/pets-0/leader-epoch-checkpoint'
 const TRANSACTIONAL = { producerId: 1, producerEpoch: 0, baseSequence: 0, transactional: true }

@@ -1,18 +1,18 @@
 import t from 'tap'
-import { BLOCKING_TIMEOUT_MS, SHARING_TIMEOUT_MS } from '../../../src/env/disk/sharing-retry.js'
-import { seededRandom } from '../../../src/env/random.js'
-import type { LogManager } from '../../../src/storage/directories/log-manager.js'
-import type { Log } from '../../../src/storage/log/log.js'
-import { completed } from '../../../src/util/completed.js'
-import { assertMatch } from '../../support/assert-match.js'
-import { SimulatedMachine } from '../../support/storage/simulated-machine.js'
+import { BLOCKING_TIMEOUT_MS, SHARING_TIMEOUT_MS } from '../../../src/env/disk/sharing-retry.ts'
+import { seededRandom } from '../../../src/env/random.ts'
+import type { LogManager } from '../../../src/storage/directories/log-manager.ts'
+import type { Log } from '../../../src/storage/log/log.ts'
+import { completed } from '../../../src/util/completed.ts'
+import { assertMatch } from '../../support/assert-match.ts'
+import { SimulatedMachine } from '../../support/storage/simulated-machine.ts'
 import {
   append,
   batchOf,
   logConfig,
   namesIn,
   TOPIC_ID,
-} from '../../support/storage/storage-fixture.js'
+} from '../../support/storage/storage-fixture.ts'
 
 const ID = { topic: 'orders', partition: 0 }
 const OPTIONS = { topicId: TOPIC_ID, config: logConfig({ segmentBytes: 100 }) }

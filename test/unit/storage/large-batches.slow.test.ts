@@ -1,8 +1,8 @@
 // Batches that decompress to more than the broker holds in memory, through every reader.
 import t from 'tap'
-import { downConvert } from '../../../src/broker/fetch/down-conversion.js'
-import { openExecutor } from '../../../src/node/open-executor.js'
-import { ErrorCode } from '../../../src/protocol/errors.js'
+import { downConvert } from '../../../src/broker/fetch/down-conversion.ts'
+import { openExecutor } from '../../../src/node/open-executor.ts'
+import { ErrorCode } from '../../../src/protocol/errors.ts'
 import {
   CompressionType,
   compressionType,
@@ -13,25 +13,25 @@ import {
   setBaseOffset,
   setCompression,
   TimestampType,
-} from '../../../src/protocol/records/batch.js'
-import { buildBatch, type RecordInput } from '../../../src/protocol/records/builder.js'
+} from '../../../src/protocol/records/batch.ts'
+import { buildBatch, type RecordInput } from '../../../src/protocol/records/builder.ts'
 import {
   COMPRESSION_NAMES,
   compress,
   MAX_BUFFERED_BYTES,
-} from '../../../src/protocol/records/compression.js'
-import { convertDown } from '../../../src/protocol/records/legacy/conversion.js'
-import { messagesOf, unwrapMessages } from '../../../src/protocol/records/legacy/message-set.js'
-import { recordsOf } from '../../../src/protocol/records/record.js'
-import { scanRecords } from '../../../src/protocol/records/record-scan.js'
-import { writeVarint } from '../../../src/protocol/records/varint.js'
-import { cleanBatches } from '../../../src/storage/cleaner/batch-cleaner.js'
-import { noteKeys } from '../../../src/storage/cleaner/key-notes.js'
-import { offsetTable } from '../../../src/storage/cleaner/offset-map.js'
-import { searchBatch } from '../../../src/storage/segment/record-search.js'
-import { prepareBatch } from '../../../src/storage/validation/batch-preparation.js'
-import type { ValidationConfig } from '../../../src/storage/validation/record-check.js'
-import type { RecordValidationError } from '../../../src/storage/validation/record-validation-error.js'
+} from '../../../src/protocol/records/compression.ts'
+import { convertDown } from '../../../src/protocol/records/legacy/conversion.ts'
+import { messagesOf, unwrapMessages } from '../../../src/protocol/records/legacy/message-set.ts'
+import { recordsOf } from '../../../src/protocol/records/record.ts'
+import { scanRecords } from '../../../src/protocol/records/record-scan.ts'
+import { writeVarint } from '../../../src/protocol/records/varint.ts'
+import { cleanBatches } from '../../../src/storage/cleaner/batch-cleaner.ts'
+import { noteKeys } from '../../../src/storage/cleaner/key-notes.ts'
+import { offsetTable } from '../../../src/storage/cleaner/offset-map.ts'
+import { searchBatch } from '../../../src/storage/segment/record-search.ts'
+import { prepareBatch } from '../../../src/storage/validation/batch-preparation.ts'
+import type { ValidationConfig } from '../../../src/storage/validation/record-check.ts'
+import type { RecordValidationError } from '../../../src/storage/validation/record-validation-error.ts'
 
 const MIB = 1024 * 1024
 const NOW_MS = 1_700_000_000_000

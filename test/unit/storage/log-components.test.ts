@@ -1,14 +1,14 @@
 // Tests the components of a log in isolation: indexes, epochs, producer state and file formats.
 
 import t from 'tap'
-import { MemoryDisk } from '../../../src/env/disk/memory-disk.js'
-import { ErrorCode } from '../../../src/protocol/errors.js'
-import { setBaseOffset } from '../../../src/protocol/records/batch.js'
+import { MemoryDisk } from '../../../src/env/disk/memory-disk.ts'
+import { ErrorCode } from '../../../src/protocol/errors.ts'
+import { setBaseOffset } from '../../../src/protocol/records/batch.ts'
 import {
   decodeMetaProperties,
   encodeMetaProperties,
-} from '../../../src/storage/directories/meta-properties.js'
-import { OffsetCheckpoint } from '../../../src/storage/directories/offset-checkpoint.js'
+} from '../../../src/storage/directories/meta-properties.ts'
+import { OffsetCheckpoint } from '../../../src/storage/directories/offset-checkpoint.ts'
 import {
   deletedDirectoryName,
   fileName,
@@ -16,25 +16,25 @@ import {
   offsetOfFile,
   parseFutureDirectoryName,
   parseLogDirectoryName,
-} from '../../../src/storage/file-names.js'
-import { OffsetIndex } from '../../../src/storage/index/offset-index.js'
-import { TimeIndex } from '../../../src/storage/index/time-index.js'
-import { LeaderEpochCache } from '../../../src/storage/log/leader-epoch-cache.js'
-import { AppendOrigin } from '../../../src/storage/log/log.js'
+} from '../../../src/storage/file-names.ts'
+import { OffsetIndex } from '../../../src/storage/index/offset-index.ts'
+import { TimeIndex } from '../../../src/storage/index/time-index.ts'
+import { LeaderEpochCache } from '../../../src/storage/log/leader-epoch-cache.ts'
+import { AppendOrigin } from '../../../src/storage/log/log.ts'
 import {
   decodePartitionMetadata,
   encodePartitionMetadata,
-} from '../../../src/storage/log/log-files.js'
-import { ProducerState } from '../../../src/storage/producer/producer-state.js'
-import { IndexCache } from '../../../src/storage/segment/segment-indexes.js'
-import { assertMatch } from '../../support/assert-match.js'
+} from '../../../src/storage/log/log-files.ts'
+import { ProducerState } from '../../../src/storage/producer/producer-state.ts'
+import { IndexCache } from '../../../src/storage/segment/segment-indexes.ts'
+import { assertMatch } from '../../support/assert-match.ts'
 import {
   type BatchOptions,
   batchOf,
   errorOf,
   MEGABYTE,
   START_MS,
-} from '../../support/storage/storage-fixture.js'
+} from '../../support/storage/storage-fixture.ts'
 
 t.test('an offset index', async (t) => {
   const index = new OffsetIndex(100)

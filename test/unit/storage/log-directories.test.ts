@@ -1,11 +1,11 @@
 import t from 'tap'
-import { DiskError } from '../../../src/env/disk/disk.js'
-import { MemoryDisk } from '../../../src/env/disk/memory-disk.js'
-import { type Logger, silentLogger } from '../../../src/env/logger.js'
-import { ErrorCode } from '../../../src/protocol/errors.js'
-import { openLogManager } from '../../../src/storage/directories/disk-log-manager.js'
-import type { LogManagerOptions } from '../../../src/storage/directories/log-manager.js'
-import { assertMatch, containing } from '../../support/assert-match.js'
+import { DiskError } from '../../../src/env/disk/disk.ts'
+import { MemoryDisk } from '../../../src/env/disk/memory-disk.ts'
+import { type Logger, silentLogger } from '../../../src/env/logger.ts'
+import { ErrorCode } from '../../../src/protocol/errors.ts'
+import { openLogManager } from '../../../src/storage/directories/disk-log-manager.ts'
+import type { LogManagerOptions } from '../../../src/storage/directories/log-manager.ts'
+import { assertMatch, containing } from '../../support/assert-match.ts'
 import {
   append,
   batchOf,
@@ -19,7 +19,7 @@ import {
   startManager,
   TOPIC_ID,
   valuesOf,
-} from '../../support/storage/storage-fixture.js'
+} from '../../support/storage/storage-fixture.ts'
 
 const config = logConfig({ segmentBytes: 500 })
 const created = { topicId: TOPIC_ID, config }

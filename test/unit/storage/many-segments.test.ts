@@ -1,17 +1,17 @@
 import t from 'tap'
-import { MemoryDisk } from '../../../src/env/disk/memory-disk.js'
-import { runToCompletion } from '../../../src/env/time/scheduler.js'
-import { DEFAULT_CLEANER_CONFIG } from '../../../src/storage/cleaner/cleaner-config.js'
-import type { LogConfig } from '../../../src/storage/log/log-config.js'
-import { SEGMENTS_PER_SLICE } from '../../../src/storage/log/log-segments.js'
-import type { PartitionLog } from '../../../src/storage/log/partition-log.js'
-import { completed } from '../../../src/util/completed.js'
+import { MemoryDisk } from '../../../src/env/disk/memory-disk.ts'
+import { runToCompletion } from '../../../src/env/time/scheduler.ts'
+import { DEFAULT_CLEANER_CONFIG } from '../../../src/storage/cleaner/cleaner-config.ts'
+import type { LogConfig } from '../../../src/storage/log/log-config.ts'
+import { SEGMENTS_PER_SLICE } from '../../../src/storage/log/log-segments.ts'
+import type { PartitionLog } from '../../../src/storage/log/partition-log.ts'
+import { completed } from '../../../src/util/completed.ts'
 import {
   copyOf,
   keyed,
   nextTurn,
   readCommitted,
-} from '../../support/storage/cleaner/cleaner-fixture.js'
+} from '../../support/storage/cleaner/cleaner-fixture.ts'
 import {
   abortedTransactionsOf,
   append,
@@ -25,7 +25,7 @@ import {
   startManager,
   TOPIC_ID,
   valuesOf,
-} from '../../support/storage/storage-fixture.js'
+} from '../../support/storage/storage-fixture.ts'
 
 const DIRECTORY = '/data/pets-0'
 const SEGMENTS = 10 * SEGMENTS_PER_SLICE

@@ -1,12 +1,12 @@
 import { join } from 'node:path'
 import t from 'tap'
-import type { Disk } from '../../../src/env/disk/disk.js'
-import { MemoryDisk } from '../../../src/env/disk/memory-disk.js'
-import { NodeDisk } from '../../../src/env/disk/node-disk.js'
-import { CompressionType } from '../../../src/protocol/records/batch.js'
-import type { LogManager } from '../../../src/storage/directories/log-manager.js'
-import type { Log } from '../../../src/storage/log/log.js'
-import { assertMatch } from '../../support/assert-match.js'
+import type { Disk } from '../../../src/env/disk/disk.ts'
+import { MemoryDisk } from '../../../src/env/disk/memory-disk.ts'
+import { NodeDisk } from '../../../src/env/disk/node-disk.ts'
+import { CompressionType } from '../../../src/protocol/records/batch.ts'
+import type { LogManager } from '../../../src/storage/directories/log-manager.ts'
+import type { Log } from '../../../src/storage/log/log.ts'
+import { assertMatch } from '../../support/assert-match.ts'
 import {
   append,
   batchOf,
@@ -18,8 +18,8 @@ import {
   startManager,
   TOPIC_ID,
   valuesOf,
-} from '../../support/storage/storage-fixture.js'
-import { temporaryDirectory } from '../../support/teardown.js'
+} from '../../support/storage/storage-fixture.ts'
+import { temporaryDirectory } from '../../support/teardown.ts'
 
 const LOG = '/data/pets-0'
 const FIRST = `${LOG}/00000000000000000000`

@@ -1,8 +1,8 @@
 import t from 'tap'
-import { silentLogger } from '../../../src/env/logger.js'
-import type { Log } from '../../../src/storage/log/log.js'
-import type { LogConfig } from '../../../src/storage/log/log-config.js'
-import { assertMatch } from '../../support/assert-match.js'
+import { silentLogger } from '../../../src/env/logger.ts'
+import type { Log } from '../../../src/storage/log/log.ts'
+import type { LogConfig } from '../../../src/storage/log/log-config.ts'
+import { assertMatch } from '../../support/assert-match.ts'
 import {
   append,
   batchOf,
@@ -10,7 +10,7 @@ import {
   openMemoryLog,
   START_MS,
   valuesOf,
-} from '../../support/storage/storage-fixture.js'
+} from '../../support/storage/storage-fixture.ts'
 
 const padded = (i: number) => `${i}`.padEnd(100, '.')
 const truncate = (log: Log, offset: number) =>

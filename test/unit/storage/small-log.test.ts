@@ -1,10 +1,10 @@
 import fs from 'node:fs'
 import t from 'tap'
-import { absolutePath } from '../../../src/env/disk/absolute-path.js'
-import { NodeDisk } from '../../../src/env/disk/node-disk.js'
-import { seededRandom } from '../../../src/env/random.js'
-import { completed } from '../../../src/util/completed.js'
-import { SimulatedMachine } from '../../support/storage/simulated-machine.js'
+import { absolutePath } from '../../../src/env/disk/absolute-path.ts'
+import { NodeDisk } from '../../../src/env/disk/node-disk.ts'
+import { seededRandom } from '../../../src/env/random.ts'
+import { completed } from '../../../src/util/completed.ts'
+import { SimulatedMachine } from '../../support/storage/simulated-machine.ts'
 import {
   append,
   batchOf,
@@ -13,8 +13,8 @@ import {
   START_MS,
   startManager,
   TOPIC_ID,
-} from '../../support/storage/storage-fixture.js'
-import { temporaryDirectory } from '../../support/teardown.js'
+} from '../../support/storage/storage-fixture.ts'
+import { temporaryDirectory } from '../../support/teardown.ts'
 
 const OPTIONS = { topicId: TOPIC_ID, config: logConfig() }
 const PARTITIONS = 10

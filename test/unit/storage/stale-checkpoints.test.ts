@@ -1,18 +1,18 @@
 import t, { type Test } from 'tap'
-import type { Disk } from '../../../src/env/disk/disk.js'
-import { seededRandom } from '../../../src/env/random.js'
-import { OffsetCheckpoint } from '../../../src/storage/directories/offset-checkpoint.js'
+import type { Disk } from '../../../src/env/disk/disk.ts'
+import { seededRandom } from '../../../src/env/random.ts'
+import { OffsetCheckpoint } from '../../../src/storage/directories/offset-checkpoint.ts'
 import {
   CLEANER_OFFSET_FILE,
   HIGH_WATERMARK_FILE,
   LOG_START_FILE,
   RECOVERY_POINT_FILE,
-} from '../../../src/storage/file-names.js'
-import type { PartitionLog } from '../../../src/storage/log/partition-log.js'
-import { completed } from '../../../src/util/completed.js'
-import { keyed, readCommitted } from '../../support/storage/cleaner/cleaner-fixture.js'
-import { SimulatedMachine } from '../../support/storage/simulated-machine.js'
-import { append, logConfig, MEGABYTE, TOPIC_ID } from '../../support/storage/storage-fixture.js'
+} from '../../../src/storage/file-names.ts'
+import type { PartitionLog } from '../../../src/storage/log/partition-log.ts'
+import { completed } from '../../../src/util/completed.ts'
+import { keyed, readCommitted } from '../../support/storage/cleaner/cleaner-fixture.ts'
+import { SimulatedMachine } from '../../support/storage/simulated-machine.ts'
+import { append, logConfig, MEGABYTE, TOPIC_ID } from '../../support/storage/storage-fixture.ts'
 
 const SEEDS = 20
 const SEGMENTS = 6

@@ -1,9 +1,9 @@
 import { setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'
 import t from 'tap'
-import '../../support/needs-build.js'
-import { BufferPool } from '../../../src/util/buffer-pool.js'
-import { until } from '../../support/until.js'
+import '../../support/needs-build.ts'
+import { BufferPool } from '../../../src/util/buffer-pool.ts'
+import { until } from '../../support/until.ts'
 
 const MEGABYTE = 1024 * 1024
 const BYTES = 8192

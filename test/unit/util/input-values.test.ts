@@ -5,7 +5,7 @@ import {
   parseMilliseconds,
   parseOptionalInteger,
   parsePartitions,
-} from '../../../src/util/input-values.js'
+} from '../../../src/util/input-values.ts'
 
 t.test('parses lists and ranges of partitions', async (t) => {
   t.strictSame(parsePartitions('P', '2 '), [2])

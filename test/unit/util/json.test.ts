@@ -8,7 +8,7 @@ import {
   parseJsonTree,
   positionAt,
   printJson,
-} from '../../../src/util/json.js'
+} from '../../../src/util/json.ts'
 
 function errorOf(text: string, options?: JsonOptions): JsonError | undefined {
   try {

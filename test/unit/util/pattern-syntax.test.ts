@@ -1,5 +1,5 @@
 import t from 'tap'
-import { translatePattern } from '../../../src/util/patterns/pattern-syntax.js'
+import { translatePattern } from '../../../src/util/patterns/pattern-syntax.ts'
 
 t.test('an invalid pattern is rejected with its cause', async (t) => {
   for (const [pattern, message] of [

@@ -1,5 +1,5 @@
 import t from 'tap'
-import { Queue } from '../../../src/util/queue.js'
+import { Queue } from '../../../src/util/queue.ts'
 
 t.test('items leave in FIFO order, also after the queue was empty', async (t) => {
   const queue = new Queue<string>()

@@ -1,6 +1,6 @@
 import * as fc from 'fast-check'
 import t from 'tap'
-import { EncodingError, textChunks, textOf, textOrLatin1 } from '../../../src/util/text.js'
+import { EncodingError, textChunks, textOf, textOrLatin1 } from '../../../src/util/text.ts'
 
 const utf16 = (text: string): Buffer => Buffer.from(text, 'utf16le')
 const ENCODINGS = [

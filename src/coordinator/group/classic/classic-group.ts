@@ -1,10 +1,10 @@
-import { DecodeError, decode } from '../../../protocol/codec/index.js'
-import { ErrorCode, KafkaError } from '../../../protocol/errors.js'
-import { bucketsOfGrownMap, inHashOrder, javaHashCode } from '../../../protocol/java/hash.js'
-import { ConsumerProtocolSubscription } from '../../../protocol/schema/consumer-protocol.js'
-import type { GroupMetadataValue } from '../../../protocol/schema/group-records.js'
-import { ClassicMember, type MemberProtocol } from './classic-member.js'
-import type { JoinResponse } from './responses.js'
+import { DecodeError, decode } from '../../../protocol/codec/index.ts'
+import { ErrorCode, KafkaError } from '../../../protocol/errors.ts'
+import { bucketsOfGrownMap, inHashOrder, javaHashCode } from '../../../protocol/java/hash.ts'
+import { ConsumerProtocolSubscription } from '../../../protocol/schema/consumer-protocol.ts'
+import type { GroupMetadataValue } from '../../../protocol/schema/group-records.ts'
+import { ClassicMember, type MemberProtocol } from './classic-member.ts'
+import type { JoinResponse } from './responses.ts'
 
 /** Kafka's `ClassicGroupState`. A group that does not exist is reported as `Dead`. */
 export type ClassicGroupState = 'Empty' | 'PreparingRebalance' | 'CompletingRebalance' | 'Stable'
@@ -48,11 +48,10 @@ export class ClassicGroup {
   readonly #staticMembers = new Map<string, string>()
   /** Number of members that support each protocol. */
   readonly #supportedProtocols = new Map<string, number>()
+  readonly groupId: string
 
-  constructor(
-    readonly groupId: string,
-    nowMs: number,
-  ) {
+  constructor(groupId: string, nowMs: number) {
+    this.groupId = groupId
     this.stateTimestampMs = nowMs
   }
 

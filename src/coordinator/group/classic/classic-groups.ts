@@ -1,13 +1,13 @@
-import { ErrorCode, KafkaError } from '../../../protocol/errors.js'
-import type { HeartbeatRequest } from '../../../protocol/schema/heartbeat.js'
-import { EMPTY_OUTCOME, type Outcome } from '../../runtime/state-machine.js'
-import type { GroupServices } from '../group-services.js'
-import type { ClassicGroup } from './classic-group.js'
-import { JoinGroup } from './join.js'
-import { LeaveGroup } from './leave.js'
-import { Rebalance } from './rebalance.js'
-import { MemberSessions } from './sessions.js'
-import { SyncGroup } from './sync.js'
+import { ErrorCode, KafkaError } from '../../../protocol/errors.ts'
+import type { HeartbeatRequest } from '../../../protocol/schema/heartbeat.ts'
+import { EMPTY_OUTCOME, type Outcome } from '../../runtime/state-machine.ts'
+import type { GroupServices } from '../group-services.ts'
+import type { ClassicGroup } from './classic-group.ts'
+import { JoinGroup } from './join.ts'
+import { LeaveGroup } from './leave.ts'
+import { Rebalance } from './rebalance.ts'
+import { MemberSessions } from './sessions.ts'
+import { SyncGroup } from './sync.ts'
 
 /** Handles the requests and timeouts of one partition's classic groups. */
 export class ClassicGroups {
@@ -16,8 +16,10 @@ export class ClassicGroups {
   readonly leave: LeaveGroup
   readonly rebalance: Rebalance
   readonly #sessions: MemberSessions
+  private readonly services: GroupServices
 
-  constructor(private readonly services: GroupServices) {
+  constructor(services: GroupServices) {
+    this.services = services
     this.#sessions = new MemberSessions(services, (group, memberId) =>
       this.#expire(group, memberId),
     )

@@ -1,5 +1,5 @@
-import { ErrorCode } from '../../../protocol/errors.js'
-import { type JoinResponse, joinError, type SyncResponse, syncError } from './responses.js'
+import { ErrorCode } from '../../../protocol/errors.ts'
+import { type JoinResponse, joinError, type SyncResponse, syncError } from './responses.ts'
 
 /** A protocol that a member supports. For consumers, the metadata is the subscription. */
 export interface MemberProtocol {

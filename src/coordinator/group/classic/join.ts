@@ -1,22 +1,22 @@
-import type { Random } from '../../../env/random.js'
-import { failureFields } from '../../../network/failure-fields.js'
-import { ErrorCode, KafkaError } from '../../../protocol/errors.js'
-import type { JoinGroupRequest } from '../../../protocol/schema/join-group.js'
-import { asResponseError } from '../../response-error.js'
-import type { CoordinatorRecord } from '../../runtime/record.js'
-import type { Outcome } from '../../runtime/state-machine.js'
-import { groupRecord, newGroupRecord, tombstonesOf } from '../group-records.js'
-import type { GroupRequestContext, GroupServices } from '../group-services.js'
-import type { ClassicGroup } from './classic-group.js'
-import { ClassicMember, type MemberProtocol } from './classic-member.js'
-import { joinResponse, type Rebalance } from './rebalance.js'
+import type { Random } from '../../../env/random.ts'
+import { failureFields } from '../../../network/failure-fields.ts'
+import { ErrorCode, KafkaError } from '../../../protocol/errors.ts'
+import type { JoinGroupRequest } from '../../../protocol/schema/join-group.ts'
+import { asResponseError } from '../../response-error.ts'
+import type { CoordinatorRecord } from '../../runtime/record.ts'
+import type { Outcome } from '../../runtime/state-machine.ts'
+import { groupRecord, newGroupRecord, tombstonesOf } from '../group-records.ts'
+import type { GroupRequestContext, GroupServices } from '../group-services.ts'
+import type { ClassicGroup } from './classic-group.ts'
+import { ClassicMember, type MemberProtocol } from './classic-member.ts'
+import { joinResponse, type Rebalance } from './rebalance.ts'
 import {
   type JoinResponse,
   joinError,
   UNKNOWN_MEMBER_ID,
   VERSION_WITH_REQUIRED_MEMBER_ID,
-} from './responses.js'
-import type { MemberSessions } from './sessions.js'
+} from './responses.ts'
+import type { MemberSessions } from './sessions.ts'
 
 /** Maximum number of members per group that have an id but have not yet rejoined with it. */
 export const MAX_PENDING_MEMBERS = 10_000
@@ -40,12 +40,14 @@ export interface JoinParams {
 /** JoinGroup (Kafka's `GroupMetadataManager.classicGroupJoin`). */
 export class JoinGroup {
   readonly #staticRejoin: StaticRejoin
+  private readonly services: GroupServices
+  private readonly sessions: MemberSessions
+  private readonly rebalance: Rebalance
 
-  constructor(
-    private readonly services: GroupServices,
-    private readonly sessions: MemberSessions,
-    private readonly rebalance: Rebalance,
-  ) {
+  constructor(services: GroupServices, sessions: MemberSessions, rebalance: Rebalance) {
+    this.services = services
+    this.sessions = sessions
+    this.rebalance = rebalance
     this.#staticRejoin = new StaticRejoin(services, sessions, rebalance)
   }
 
@@ -257,11 +259,15 @@ const VERSION_WITH_SKIP_ASSIGNMENT = 9
  * incarnation under a new id, and the old id is fenced (KIP-345).
  */
 class StaticRejoin {
-  constructor(
-    private readonly services: GroupServices,
-    private readonly sessions: MemberSessions,
-    private readonly rebalance: Rebalance,
-  ) {}
+  private readonly services: GroupServices
+  private readonly sessions: MemberSessions
+  private readonly rebalance: Rebalance
+
+  constructor(services: GroupServices, sessions: MemberSessions, rebalance: Rebalance) {
+    this.services = services
+    this.sessions = sessions
+    this.rebalance = rebalance
+  }
 
   run(params: JoinParams, former: ClassicMember, memberId: string): Outcome<JoinResponse> {
     const { group, protocols, rebalanceTimeoutMs, sessionTimeoutMs, reason } = params

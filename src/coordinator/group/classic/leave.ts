@@ -1,24 +1,28 @@
-import type { Input } from '../../../protocol/codec/index.js'
-import { ErrorCode, KafkaError } from '../../../protocol/errors.js'
-import type { LeaveGroupRequest, LeaveGroupResponse } from '../../../protocol/schema/leave-group.js'
-import type { CoordinatorRecord } from '../../runtime/record.js'
-import type { Outcome } from '../../runtime/state-machine.js'
-import type { GroupServices } from '../group-services.js'
-import type { ClassicGroup } from './classic-group.js'
-import type { Rebalance } from './rebalance.js'
-import { UNKNOWN_MEMBER_ID } from './responses.js'
-import type { MemberSessions } from './sessions.js'
+import type { Input } from '../../../protocol/codec/index.ts'
+import { ErrorCode, KafkaError } from '../../../protocol/errors.ts'
+import type { LeaveGroupRequest, LeaveGroupResponse } from '../../../protocol/schema/leave-group.ts'
+import type { CoordinatorRecord } from '../../runtime/record.ts'
+import type { Outcome } from '../../runtime/state-machine.ts'
+import type { GroupServices } from '../group-services.ts'
+import type { ClassicGroup } from './classic-group.ts'
+import type { Rebalance } from './rebalance.ts'
+import { UNKNOWN_MEMBER_ID } from './responses.ts'
+import type { MemberSessions } from './sessions.ts'
 
 export type LeaveResponse = Input<typeof LeaveGroupResponse>
 type MemberIdentity = LeaveGroupRequest['members'][number]
 
 /** LeaveGroup for one or more members (Kafka's `GroupMetadataManager.classicGroupLeave`). */
 export class LeaveGroup {
-  constructor(
-    private readonly services: GroupServices,
-    private readonly sessions: MemberSessions,
-    private readonly rebalance: Rebalance,
-  ) {}
+  private readonly services: GroupServices
+  private readonly sessions: MemberSessions
+  private readonly rebalance: Rebalance
+
+  constructor(services: GroupServices, sessions: MemberSessions, rebalance: Rebalance) {
+    this.services = services
+    this.sessions = sessions
+    this.rebalance = rebalance
+  }
 
   /** @throws KafkaError UNKNOWN_MEMBER_ID if the group does not exist */
   run(groupId: string, members: readonly MemberIdentity[]): Outcome<LeaveResponse> {

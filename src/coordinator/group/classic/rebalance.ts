@@ -1,12 +1,12 @@
-import { ErrorCode } from '../../../protocol/errors.js'
-import type { CoordinatorRecord } from '../../runtime/record.js'
-import { EMPTY_OUTCOME, type Outcome, type TimerId } from '../../runtime/state-machine.js'
-import { groupRecord } from '../group-records.js'
-import type { GroupServices } from '../group-services.js'
-import type { ClassicGroup } from './classic-group.js'
-import type { ClassicMember } from './classic-member.js'
-import { type JoinResponse, syncError } from './responses.js'
-import type { MemberSessions } from './sessions.js'
+import { ErrorCode } from '../../../protocol/errors.ts'
+import type { CoordinatorRecord } from '../../runtime/record.ts'
+import { EMPTY_OUTCOME, type Outcome, type TimerId } from '../../runtime/state-machine.ts'
+import { groupRecord } from '../group-records.ts'
+import type { GroupServices } from '../group-services.ts'
+import type { ClassicGroup } from './classic-group.ts'
+import type { ClassicMember } from './classic-member.ts'
+import { type JoinResponse, syncError } from './responses.ts'
+import type { MemberSessions } from './sessions.ts'
 
 export const NO_ASSIGNMENTS: ReadonlyMap<string, Buffer> = new Map()
 
@@ -20,10 +20,13 @@ const syncTimer = (key: string): TimerId => ({ kind: 'classic', name: 'sync', ke
  * Methods return the records to append.
  */
 export class Rebalance {
-  constructor(
-    private readonly services: GroupServices,
-    private readonly sessions: MemberSessions,
-  ) {}
+  private readonly services: GroupServices
+  private readonly sessions: MemberSessions
+
+  constructor(services: GroupServices, sessions: MemberSessions) {
+    this.services = services
+    this.sessions = sessions
+  }
 
   /** Starts a rebalance after a membership change, or tries to complete the current one. */
   prepareOrCompleteJoin(group: ClassicGroup, reason: string): readonly CoordinatorRecord[] {

@@ -1,7 +1,7 @@
-import type { Input } from '../../../protocol/codec/index.js'
-import type { ErrorCode } from '../../../protocol/errors.js'
-import type { JoinGroupResponse } from '../../../protocol/schema/join-group.js'
-import type { SyncGroupResponse } from '../../../protocol/schema/sync-group.js'
+import type { Input } from '../../../protocol/codec/index.ts'
+import type { ErrorCode } from '../../../protocol/errors.ts'
+import type { JoinGroupResponse } from '../../../protocol/schema/join-group.ts'
+import type { SyncGroupResponse } from '../../../protocol/schema/sync-group.ts'
 
 export type JoinResponse = Input<typeof JoinGroupResponse>
 export type SyncResponse = Input<typeof SyncGroupResponse>

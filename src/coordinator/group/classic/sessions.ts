@@ -1,7 +1,7 @@
-import type { Operation, TimerId } from '../../runtime/state-machine.js'
-import type { GroupServices } from '../group-services.js'
-import type { ClassicGroup } from './classic-group.js'
-import type { ClassicMember } from './classic-member.js'
+import type { Operation, TimerId } from '../../runtime/state-machine.ts'
+import type { GroupServices } from '../group-services.ts'
+import type { ClassicGroup } from './classic-group.ts'
+import type { ClassicMember } from './classic-member.ts'
 
 /**
  * Maximum time in ms that a new member waits to join. It cannot send heartbeats yet.
@@ -14,10 +14,13 @@ export type SessionExpiry = (group: ClassicGroup, memberId: string) => ReturnTyp
 
 /** The session timers of classic group members. Each heartbeat restarts the member's timer. */
 export class MemberSessions {
-  constructor(
-    private readonly services: GroupServices,
-    private readonly onExpired: SessionExpiry,
-  ) {}
+  private readonly services: GroupServices
+  private readonly onExpired: SessionExpiry
+
+  constructor(services: GroupServices, onExpired: SessionExpiry) {
+    this.services = services
+    this.onExpired = onExpired
+  }
 
   restart(group: ClassicGroup, { memberId, sessionTimeoutMs }: ClassicMember): void {
     const { logical } = this.services.clocks

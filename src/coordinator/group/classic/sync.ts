@@ -1,14 +1,14 @@
-import { ErrorCode, KafkaError } from '../../../protocol/errors.js'
-import type { SyncGroupRequest } from '../../../protocol/schema/sync-group.js'
-import { asResponseError } from '../../response-error.js'
-import type { Outcome } from '../../runtime/state-machine.js'
-import { groupRecord } from '../group-records.js'
-import type { GroupServices } from '../group-services.js'
-import type { ClassicGroup } from './classic-group.js'
-import type { ClassicMember } from './classic-member.js'
-import type { Rebalance } from './rebalance.js'
-import { type SyncResponse, syncError } from './responses.js'
-import type { MemberSessions } from './sessions.js'
+import { ErrorCode, KafkaError } from '../../../protocol/errors.ts'
+import type { SyncGroupRequest } from '../../../protocol/schema/sync-group.ts'
+import { asResponseError } from '../../response-error.ts'
+import type { Outcome } from '../../runtime/state-machine.ts'
+import { groupRecord } from '../group-records.ts'
+import type { GroupServices } from '../group-services.ts'
+import type { ClassicGroup } from './classic-group.ts'
+import type { ClassicMember } from './classic-member.ts'
+import type { Rebalance } from './rebalance.ts'
+import { type SyncResponse, syncError } from './responses.ts'
+import type { MemberSessions } from './sessions.ts'
 
 const NO_BYTES = Buffer.alloc(0)
 
@@ -17,11 +17,15 @@ const NO_BYTES = Buffer.alloc(0)
  * assignment is committed. If that fails, they get the error and the group rebalances.
  */
 export class SyncGroup {
-  constructor(
-    private readonly services: GroupServices,
-    private readonly sessions: MemberSessions,
-    private readonly rebalance: Rebalance,
-  ) {}
+  private readonly services: GroupServices
+  private readonly sessions: MemberSessions
+  private readonly rebalance: Rebalance
+
+  constructor(services: GroupServices, sessions: MemberSessions, rebalance: Rebalance) {
+    this.services = services
+    this.sessions = sessions
+    this.rebalance = rebalance
+  }
 
   run(request: SyncGroupRequest): Outcome<SyncResponse> {
     const group = this.services.groups.get(request.groupId)

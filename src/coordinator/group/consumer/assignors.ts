@@ -3,13 +3,13 @@ import {
   inHashOrder,
   inTimelineOrder,
   javaHashCode,
-} from '../../../protocol/java/hash.js'
-import { matchesName, type PartitionAssignor } from '../modern/assignor.js'
-import { count } from '../modern/collections.js'
-import type { ConsumerGroup } from './consumer-group.js'
-import type { ConsumerGroupMember } from './consumer-group-member.js'
-import { rangeAssignor } from './range-assignor.js'
-import { uniformAssignor } from './uniform-assignor.js'
+} from '../../../protocol/java/hash.ts'
+import { matchesName, type PartitionAssignor } from '../modern/assignor.ts'
+import { count } from '../modern/collections.ts'
+import type { ConsumerGroup } from './consumer-group.ts'
+import type { ConsumerGroupMember } from './consumer-group-member.ts'
+import { rangeAssignor } from './range-assignor.ts'
+import { uniformAssignor } from './uniform-assignor.ts'
 
 const ASSIGNORS: readonly PartitionAssignor[] = [uniformAssignor, rangeAssignor]
 

@@ -1,33 +1,33 @@
-import { randomUuid } from '../../../env/random.js'
-import { DecodeError } from '../../../protocol/codec/index.js'
-import { decodeSubscription } from '../../../protocol/consumer-protocol.js'
-import { ErrorCode, KafkaError } from '../../../protocol/errors.js'
-import type { ConsumerProtocolSubscription } from '../../../protocol/schema/consumer-protocol.js'
-import type { JoinGroupRequest } from '../../../protocol/schema/join-group.js'
-import type { CoordinatorRecord } from '../../runtime/record.js'
-import type { Outcome } from '../../runtime/state-machine.js'
-import { CONSUMER_PROTOCOL_TYPE } from '../classic/classic-group.js'
+import { randomUuid } from '../../../env/random.ts'
+import { DecodeError } from '../../../protocol/codec/index.ts'
+import { decodeSubscription } from '../../../protocol/consumer-protocol.ts'
+import { ErrorCode, KafkaError } from '../../../protocol/errors.ts'
+import type { ConsumerProtocolSubscription } from '../../../protocol/schema/consumer-protocol.ts'
+import type { JoinGroupRequest } from '../../../protocol/schema/join-group.ts'
+import type { CoordinatorRecord } from '../../runtime/record.ts'
+import type { Outcome } from '../../runtime/state-machine.ts'
+import { CONSUMER_PROTOCOL_TYPE } from '../classic/classic-group.ts'
 import {
   type JoinResponse,
   joinError,
   UNKNOWN_MEMBER_ID,
   VERSION_WITH_REQUIRED_MEMBER_ID,
-} from '../classic/responses.js'
-import type { GroupRequestContext, GroupServices } from '../group-services.js'
-import { sameSet } from '../modern/collections.js'
-import { requireCapacity } from '../modern/modern-group.js'
-import { inconsistent } from './classic-members.js'
-import type { ConsumerGroup } from './consumer-group.js'
-import type { ConsumerGroupTargets } from './consumer-group-kind.js'
-import { type ConsumerGroupMember, sameMember } from './consumer-group-member.js'
-import type { Downgrade } from './downgrade.js'
-import { ownedPartitions } from './embedded-protocol.js'
-import { joiningMember } from './membership.js'
-import { forbidsMigration, migrationPolicy } from './migration-policy.js'
-import type { MemberReconciliation, MemberReport } from './reconciliation.js'
-import { memberSubscriptionRecord } from './records.js'
-import type { MayDescribe, RegexSubscriptions } from './regex-subscriptions.js'
-import type { MemberTimeouts } from './timeouts.js'
+} from '../classic/responses.ts'
+import type { GroupRequestContext, GroupServices } from '../group-services.ts'
+import { sameSet } from '../modern/collections.ts'
+import { requireCapacity } from '../modern/modern-group.ts'
+import { inconsistent } from './classic-members.ts'
+import type { ConsumerGroup } from './consumer-group.ts'
+import type { ConsumerGroupTargets } from './consumer-group-kind.ts'
+import { type ConsumerGroupMember, sameMember } from './consumer-group-member.ts'
+import type { Downgrade } from './downgrade.ts'
+import { ownedPartitions } from './embedded-protocol.ts'
+import { joiningMember } from './membership.ts'
+import { forbidsMigration, migrationPolicy } from './migration-policy.ts'
+import type { MemberReconciliation, MemberReport } from './reconciliation.ts'
+import { memberSubscriptionRecord } from './records.ts'
+import type { MayDescribe, RegexSubscriptions } from './regex-subscriptions.ts'
+import type { MemberTimeouts } from './timeouts.ts'
 
 /** The state of a classic member's join to a consumer group. */
 interface JoinState {
@@ -45,14 +45,28 @@ interface JoinState {
  * ConsumerGroupHeartbeat, and does not wait for other members.
  */
 export class ClassicJoin {
+  private readonly services: GroupServices
+  private readonly timeouts: MemberTimeouts
+  private readonly regexes: RegexSubscriptions
+  private readonly targets: ConsumerGroupTargets
+  private readonly reconciliation: MemberReconciliation
+  private readonly downgrade: Downgrade
+
   constructor(
-    private readonly services: GroupServices,
-    private readonly timeouts: MemberTimeouts,
-    private readonly regexes: RegexSubscriptions,
-    private readonly targets: ConsumerGroupTargets,
-    private readonly reconciliation: MemberReconciliation,
-    private readonly downgrade: Downgrade,
-  ) {}
+    services: GroupServices,
+    timeouts: MemberTimeouts,
+    regexes: RegexSubscriptions,
+    targets: ConsumerGroupTargets,
+    reconciliation: MemberReconciliation,
+    downgrade: Downgrade,
+  ) {
+    this.services = services
+    this.timeouts = timeouts
+    this.regexes = regexes
+    this.targets = targets
+    this.reconciliation = reconciliation
+    this.downgrade = downgrade
+  }
 
   /**
    * @throws KafkaError INCONSISTENT_GROUP_PROTOCOL, GROUP_MAX_SIZE_REACHED, UNKNOWN_MEMBER_ID,

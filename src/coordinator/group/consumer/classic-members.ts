@@ -1,22 +1,22 @@
-import { ErrorCode, KafkaError } from '../../../protocol/errors.js'
-import type { HeartbeatRequest } from '../../../protocol/schema/heartbeat.js'
-import type { LeaveGroupRequest } from '../../../protocol/schema/leave-group.js'
-import type { SyncGroupRequest } from '../../../protocol/schema/sync-group.js'
-import type { Outcome } from '../../runtime/state-machine.js'
-import { CONSUMER_PROTOCOL_TYPE } from '../classic/classic-group.js'
-import type { LeaveResponse } from '../classic/leave.js'
-import type { SyncResponse } from '../classic/responses.js'
-import type { GroupServices } from '../group-services.js'
-import { MemberState } from '../modern/current-assignment.js'
-import type { ConsumerGroup } from './consumer-group.js'
+import { ErrorCode, KafkaError } from '../../../protocol/errors.ts'
+import type { HeartbeatRequest } from '../../../protocol/schema/heartbeat.ts'
+import type { LeaveGroupRequest } from '../../../protocol/schema/leave-group.ts'
+import type { SyncGroupRequest } from '../../../protocol/schema/sync-group.ts'
+import type { Outcome } from '../../runtime/state-machine.ts'
+import { CONSUMER_PROTOCOL_TYPE } from '../classic/classic-group.ts'
+import type { LeaveResponse } from '../classic/leave.ts'
+import type { SyncResponse } from '../classic/responses.ts'
+import type { GroupServices } from '../group-services.ts'
+import { MemberState } from '../modern/current-assignment.ts'
+import type { ConsumerGroup } from './consumer-group.ts'
 import {
   type ClassicProtocolMember,
   type ConsumerGroupMember,
   usesClassicProtocol,
-} from './consumer-group-member.js'
-import { encodeAssignment } from './embedded-protocol.js'
-import type { Fencing } from './fencing.js'
-import type { MemberTimeouts } from './timeouts.js'
+} from './consumer-group-member.ts'
+import { encodeAssignment } from './embedded-protocol.ts'
+import type { Fencing } from './fencing.ts'
+import type { MemberTimeouts } from './timeouts.ts'
 
 /**
  * Handles SyncGroup, Heartbeat and LeaveGroup from classic members of consumer groups (KIP-848
@@ -24,11 +24,15 @@ import type { MemberTimeouts } from './timeouts.js'
  * and the coordinator computes the assignment instead of a leader.
  */
 export class ClassicProtocolMembers {
-  constructor(
-    private readonly services: GroupServices,
-    private readonly timeouts: MemberTimeouts,
-    private readonly fencing: Fencing,
-  ) {}
+  private readonly services: GroupServices
+  private readonly timeouts: MemberTimeouts
+  private readonly fencing: Fencing
+
+  constructor(services: GroupServices, timeouts: MemberTimeouts, fencing: Fencing) {
+    this.services = services
+    this.timeouts = timeouts
+    this.fencing = fencing
+  }
 
   /**
    * Returns the member's current assignment.

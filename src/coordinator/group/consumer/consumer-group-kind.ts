@@ -1,16 +1,16 @@
-import type { CoordinatorRecord } from '../../runtime/record.js'
-import type { PartitionAssignor } from '../modern/assignor.js'
-import type { GroupSettings } from '../modern/group-settings.js'
-import type { GroupKind, TargetAssignments } from '../modern/target-assignment.js'
-import { preferredAssignorAfter } from './assignors.js'
-import type { ConsumerGroup } from './consumer-group.js'
-import type { ConsumerGroupMember } from './consumer-group-member.js'
+import type { CoordinatorRecord } from '../../runtime/record.ts'
+import type { PartitionAssignor } from '../modern/assignor.ts'
+import type { GroupSettings } from '../modern/group-settings.ts'
+import type { GroupKind, TargetAssignments } from '../modern/target-assignment.ts'
+import { preferredAssignorAfter } from './assignors.ts'
+import type { ConsumerGroup } from './consumer-group.ts'
+import type { ConsumerGroupMember } from './consumer-group-member.ts'
 import {
   groupEpochRecord,
   subscriptionMetadataTombstone,
   targetAssignmentMetadataRecord,
   targetAssignmentRecord,
-} from './records.js'
+} from './records.ts'
 
 export type ConsumerGroupTargets = TargetAssignments<ConsumerGroup, ConsumerGroupMember>
 
@@ -19,12 +19,14 @@ export class ConsumerGroupKind implements GroupKind<ConsumerGroup, ConsumerGroup
   readonly groupEpochRecord = groupEpochRecord
   readonly targetAssignmentRecord = targetAssignmentRecord
   readonly targetAssignmentMetadataRecord = targetAssignmentMetadataRecord
+  private readonly settings: GroupSettings
+  private readonly assignors: ReadonlyMap<string, PartitionAssignor>
 
   /** @param assignors the configured assignors by name; the first is the default */
-  constructor(
-    private readonly settings: GroupSettings,
-    private readonly assignors: ReadonlyMap<string, PartitionAssignor>,
-  ) {}
+  constructor(settings: GroupSettings, assignors: ReadonlyMap<string, PartitionAssignor>) {
+    this.settings = settings
+    this.assignors = assignors
+  }
 
   assignorAfter(
     group: ConsumerGroup,

@@ -1,17 +1,17 @@
 import type {
   ConsumerGroupCurrentMemberAssignmentValue,
   ConsumerGroupMemberMetadataValue,
-} from '../../../protocol/schema/consumer-group-records.js'
-import { sameSet } from '../modern/collections.js'
+} from '../../../protocol/schema/consumer-group-records.ts'
+import { sameSet } from '../modern/collections.ts'
 import {
   type EpochAssignment,
   MemberState,
   NO_PARTITIONS,
   type ReconciledMember,
   sameAssignment,
-} from '../modern/current-assignment.js'
-import { JOINING_MEMBER_EPOCH, type SubscribingMember } from '../modern/modern-member.js'
-import type { CommitRules } from '../modern/offset-validation.js'
+} from '../modern/current-assignment.ts'
+import { JOINING_MEMBER_EPOCH, type SubscribingMember } from '../modern/modern-member.ts'
+import type { CommitRules } from '../modern/offset-validation.ts'
 
 /** The stored metadata of a member that uses the classic protocol. */
 export type ClassicMemberMetadata = NonNullable<

@@ -1,8 +1,8 @@
-import { NO_TARGET } from '../modern/assignor.js'
-import { type Counts, count } from '../modern/collections.js'
-import { type ReconciledMember, UNASSIGNED_EPOCH } from '../modern/current-assignment.js'
-import { SubscribingGroup } from '../modern/subscribing-group.js'
-import { type ConsumerGroupMember, isReconciledTo, newMember } from './consumer-group-member.js'
+import { NO_TARGET } from '../modern/assignor.ts'
+import { type Counts, count } from '../modern/collections.ts'
+import { type ReconciledMember, UNASSIGNED_EPOCH } from '../modern/current-assignment.ts'
+import { SubscribingGroup } from '../modern/subscribing-group.ts'
+import { type ConsumerGroupMember, isReconciledTo, newMember } from './consumer-group-member.ts'
 
 /** Kafka's `ConsumerGroupState`. */
 export type ConsumerGroupState = 'Empty' | 'Assigning' | 'Reconciling' | 'Stable'

@@ -1,22 +1,22 @@
-import { ErrorCode } from '../../../protocol/errors.js'
-import type { ConsumerGroupHeartbeatRequest } from '../../../protocol/schema/consumer-group-heartbeat.js'
-import type { Outcome } from '../../runtime/state-machine.js'
-import type { GroupMetadataChange } from '../group-metadata.js'
-import type { GroupRequestContext, GroupServices } from '../group-services.js'
-import { GroupSettings } from '../modern/group-settings.js'
-import { LEAVING_MEMBER_EPOCH, LEAVING_STATIC_MEMBER_EPOCH } from '../modern/modern-member.js'
-import { TargetAssignments } from '../modern/target-assignment.js'
-import { assignorsByName } from './assignors.js'
-import { ClassicJoin } from './classic-join.js'
-import { ClassicProtocolMembers } from './classic-members.js'
-import { ConsumerGroupKind } from './consumer-group-kind.js'
-import { Downgrade } from './downgrade.js'
-import { Fencing, leave } from './fencing.js'
-import { ConsumerGroupHeartbeat, type ConsumerHeartbeatResponse } from './heartbeat.js'
-import { MemberReconciliation } from './reconciliation.js'
-import { type MayDescribe, RegexSubscriptions } from './regex-subscriptions.js'
-import { MemberTimeouts } from './timeouts.js'
-import { Upgrade } from './upgrade.js'
+import { ErrorCode } from '../../../protocol/errors.ts'
+import type { ConsumerGroupHeartbeatRequest } from '../../../protocol/schema/consumer-group-heartbeat.ts'
+import type { Outcome } from '../../runtime/state-machine.ts'
+import type { GroupMetadataChange } from '../group-metadata.ts'
+import type { GroupRequestContext, GroupServices } from '../group-services.ts'
+import { GroupSettings } from '../modern/group-settings.ts'
+import { LEAVING_MEMBER_EPOCH, LEAVING_STATIC_MEMBER_EPOCH } from '../modern/modern-member.ts'
+import { TargetAssignments } from '../modern/target-assignment.ts'
+import { assignorsByName } from './assignors.ts'
+import { ClassicJoin } from './classic-join.ts'
+import { ClassicProtocolMembers } from './classic-members.ts'
+import { ConsumerGroupKind } from './consumer-group-kind.ts'
+import { Downgrade } from './downgrade.ts'
+import { Fencing, leave } from './fencing.ts'
+import { ConsumerGroupHeartbeat, type ConsumerHeartbeatResponse } from './heartbeat.ts'
+import { MemberReconciliation } from './reconciliation.ts'
+import { type MayDescribe, RegexSubscriptions } from './regex-subscriptions.ts'
+import { MemberTimeouts } from './timeouts.ts'
+import { Upgrade } from './upgrade.ts'
 
 /** Handles the requests and timeouts of one partition's consumer groups. */
 export class ConsumerGroups {
@@ -27,8 +27,10 @@ export class ConsumerGroups {
   readonly #fencing: Fencing
   readonly #regexes: RegexSubscriptions
   readonly #heartbeat: ConsumerGroupHeartbeat
+  private readonly services: GroupServices
 
-  constructor(private readonly services: GroupServices) {
+  constructor(services: GroupServices) {
+    this.services = services
     const { metadata, config } = services
     const settings = new GroupSettings('consumer', metadata, config.consumer)
     const assignors = assignorsByName(config.consumerGroupAssignors)

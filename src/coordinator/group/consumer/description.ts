@@ -1,12 +1,12 @@
-import type { Input } from '../../../protocol/codec/index.js'
-import { ErrorCode } from '../../../protocol/errors.js'
-import type { ConsumerGroupDescribeResponse } from '../../../protocol/schema/consumer-group-describe.js'
-import type { GroupMetadata } from '../group-metadata.js'
-import { NO_TARGET } from '../modern/assignor.js'
-import { describedAssignment } from '../modern/described-assignment.js'
-import { preferredAssignor } from './assignors.js'
-import type { ConsumerGroup } from './consumer-group.js'
-import { type ConsumerGroupMember, usesClassicProtocol } from './consumer-group-member.js'
+import type { Input } from '../../../protocol/codec/index.ts'
+import { ErrorCode } from '../../../protocol/errors.ts'
+import type { ConsumerGroupDescribeResponse } from '../../../protocol/schema/consumer-group-describe.ts'
+import type { GroupMetadata } from '../group-metadata.ts'
+import { NO_TARGET } from '../modern/assignor.ts'
+import { describedAssignment } from '../modern/described-assignment.ts'
+import { preferredAssignor } from './assignors.ts'
+import type { ConsumerGroup } from './consumer-group.ts'
+import { type ConsumerGroupMember, usesClassicProtocol } from './consumer-group-member.ts'
 
 export type DescribedConsumerGroup = Input<typeof ConsumerGroupDescribeResponse>['groups'][number]
 type DescribedMember = DescribedConsumerGroup['members'][number]

@@ -1,16 +1,16 @@
-import { DecodeError } from '../../../protocol/codec/index.js'
-import { ErrorCode, KafkaError } from '../../../protocol/errors.js'
-import type { CoordinatorRecord } from '../../runtime/record.js'
-import { ClassicGroup } from '../classic/classic-group.js'
-import { ClassicMember } from '../classic/classic-member.js'
-import { groupRecord } from '../group-records.js'
-import type { GroupServices } from '../group-services.js'
-import { NO_TARGET } from '../modern/assignor.js'
-import type { ConsumerGroup } from './consumer-group.js'
-import { type ConsumerGroupMember, usesClassicProtocol } from './consumer-group-member.js'
-import { encodeAssignment } from './embedded-protocol.js'
-import { migrationPolicy } from './migration-policy.js'
-import { groupTombstones } from './records.js'
+import { DecodeError } from '../../../protocol/codec/index.ts'
+import { ErrorCode, KafkaError } from '../../../protocol/errors.ts'
+import type { CoordinatorRecord } from '../../runtime/record.ts'
+import { ClassicGroup } from '../classic/classic-group.ts'
+import { ClassicMember } from '../classic/classic-member.ts'
+import { groupRecord } from '../group-records.ts'
+import type { GroupServices } from '../group-services.ts'
+import { NO_TARGET } from '../modern/assignor.ts'
+import type { ConsumerGroup } from './consumer-group.ts'
+import { type ConsumerGroupMember, usesClassicProtocol } from './consumer-group-member.ts'
+import { encodeAssignment } from './embedded-protocol.ts'
+import { migrationPolicy } from './migration-policy.ts'
+import { groupTombstones } from './records.ts'
 
 /** A static member that rejoins in place of its previous incarnation. */
 export interface Replacement {
@@ -24,7 +24,11 @@ export interface Replacement {
  * when its record is replayed.
  */
 export class Downgrade {
-  constructor(private readonly services: GroupServices) {}
+  private readonly services: GroupServices
+
+  constructor(services: GroupServices) {
+    this.services = services
+  }
 
   /** Checks whether only classic members, at least one, remain after these members leave. */
   isDueWithout(group: ConsumerGroup, leaving: readonly ConsumerGroupMember[]): boolean {

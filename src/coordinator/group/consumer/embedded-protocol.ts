@@ -1,13 +1,13 @@
-import { encodeVersioned, versionOf } from '../../../protocol/consumer-protocol.js'
-import { bucketsOfGrownMap, inHashOrder } from '../../../protocol/java/hash.js'
-import { uuidHashCode } from '../../../protocol/java/uuid.js'
+import { encodeVersioned, versionOf } from '../../../protocol/consumer-protocol.ts'
+import { bucketsOfGrownMap, inHashOrder } from '../../../protocol/java/hash.ts'
+import { uuidHashCode } from '../../../protocol/java/uuid.ts'
 import {
   ConsumerProtocolAssignment,
   type ConsumerProtocolSubscription,
-} from '../../../protocol/schema/consumer-protocol.js'
-import type { GroupMetadata } from '../group-metadata.js'
-import type { MemberAssignment } from '../modern/assignor.js'
-import type { OwnedPartitions } from '../modern/current-assignment.js'
+} from '../../../protocol/schema/consumer-protocol.ts'
+import type { GroupMetadata } from '../group-metadata.ts'
+import type { MemberAssignment } from '../modern/assignor.ts'
+import type { OwnedPartitions } from '../modern/current-assignment.ts'
 
 /**
  * Conversions between the embedded consumer protocol and the coordinator's types, for classic

@@ -1,26 +1,29 @@
-import type { ConsumerGroupHeartbeatRequest } from '../../../protocol/schema/consumer-group-heartbeat.js'
-import type { CoordinatorRecord } from '../../runtime/record.js'
-import type { GroupServices } from '../group-services.js'
-import { atEpoch, NO_PARTITIONS } from '../modern/current-assignment.js'
-import { LEAVING_STATIC_MEMBER_EPOCH } from '../modern/modern-member.js'
-import { orphanedRegexes, topicsWithout } from '../modern/subscriptions.js'
-import type { ConsumerGroup } from './consumer-group.js'
-import type { ConsumerGroupMember } from './consumer-group-member.js'
-import type { Downgrade } from './downgrade.js'
+import type { ConsumerGroupHeartbeatRequest } from '../../../protocol/schema/consumer-group-heartbeat.ts'
+import type { CoordinatorRecord } from '../../runtime/record.ts'
+import type { GroupServices } from '../group-services.ts'
+import { atEpoch, NO_PARTITIONS } from '../modern/current-assignment.ts'
+import { LEAVING_STATIC_MEMBER_EPOCH } from '../modern/modern-member.ts'
+import { orphanedRegexes, topicsWithout } from '../modern/subscriptions.ts'
+import type { ConsumerGroup } from './consumer-group.ts'
+import type { ConsumerGroupMember } from './consumer-group-member.ts'
+import type { Downgrade } from './downgrade.ts'
 import {
   currentAssignmentRecord,
   groupEpochRecord,
   memberTombstones,
   regularExpressionTombstone,
   targetAssignmentMetadataRecord,
-} from './records.js'
+} from './records.ts'
 
 /** Removes members that leave the group or time out. */
 export class Fencing {
-  constructor(
-    private readonly services: GroupServices,
-    private readonly downgrade: Downgrade,
-  ) {}
+  private readonly services: GroupServices
+  private readonly downgrade: Downgrade
+
+  constructor(services: GroupServices, downgrade: Downgrade) {
+    this.services = services
+    this.downgrade = downgrade
+  }
 
   /** The records that remove members (Kafka's `GroupMetadataManager.consumerGroupFenceMembers`). */
   fence(group: ConsumerGroup, members: readonly ConsumerGroupMember[]): CoordinatorRecord[] {

@@ -1,34 +1,34 @@
-import { randomUuid } from '../../../env/random.js'
-import type { Input } from '../../../protocol/codec/index.js'
-import { ErrorCode, KafkaError } from '../../../protocol/errors.js'
+import { randomUuid } from '../../../env/random.ts'
+import type { Input } from '../../../protocol/codec/index.ts'
+import { ErrorCode, KafkaError } from '../../../protocol/errors.ts'
 import type {
   ConsumerGroupHeartbeatRequest,
   ConsumerGroupHeartbeatResponse,
-} from '../../../protocol/schema/consumer-group-heartbeat.js'
-import { messageOf } from '../../response-error.js'
-import type { CoordinatorRecord } from '../../runtime/record.js'
-import type { Outcome } from '../../runtime/state-machine.js'
-import { groupTombstone } from '../group-records.js'
-import type { GroupRequestContext, GroupServices } from '../group-services.js'
-import { sameSet } from '../modern/collections.js'
-import { type EpochAssignment, sameAssignment } from '../modern/current-assignment.js'
-import type { GroupSettings } from '../modern/group-settings.js'
-import { requireCapacity } from '../modern/modern-group.js'
+} from '../../../protocol/schema/consumer-group-heartbeat.ts'
+import { messageOf } from '../../response-error.ts'
+import type { CoordinatorRecord } from '../../runtime/record.ts'
+import type { Outcome } from '../../runtime/state-machine.ts'
+import { groupTombstone } from '../group-records.ts'
+import type { GroupRequestContext, GroupServices } from '../group-services.ts'
+import { sameSet } from '../modern/collections.ts'
+import { type EpochAssignment, sameAssignment } from '../modern/current-assignment.ts'
+import type { GroupSettings } from '../modern/group-settings.ts'
+import { requireCapacity } from '../modern/modern-group.ts'
 import {
   JOINING_MEMBER_EPOCH,
   LEAVING_MEMBER_EPOCH,
   LEAVING_STATIC_MEMBER_EPOCH,
-} from '../modern/modern-member.js'
-import { invalidRequest, requireNotBlank } from '../modern/request-validation.js'
-import { ConsumerGroup } from './consumer-group.js'
-import type { ConsumerGroupTargets } from './consumer-group-kind.js'
-import { type ConsumerGroupMember, sameMember } from './consumer-group-member.js'
-import { joiningMember, requireMemberEpoch } from './membership.js'
-import type { MemberReconciliation } from './reconciliation.js'
-import { memberSubscriptionRecord } from './records.js'
-import type { MayDescribe, RegexSubscriptions } from './regex-subscriptions.js'
-import type { MemberTimeouts } from './timeouts.js'
-import type { Upgrade, Upgraded } from './upgrade.js'
+} from '../modern/modern-member.ts'
+import { invalidRequest, requireNotBlank } from '../modern/request-validation.ts'
+import { ConsumerGroup } from './consumer-group.ts'
+import type { ConsumerGroupTargets } from './consumer-group-kind.ts'
+import { type ConsumerGroupMember, sameMember } from './consumer-group-member.ts'
+import { joiningMember, requireMemberEpoch } from './membership.ts'
+import type { MemberReconciliation } from './reconciliation.ts'
+import { memberSubscriptionRecord } from './records.ts'
+import type { MayDescribe, RegexSubscriptions } from './regex-subscriptions.ts'
+import type { MemberTimeouts } from './timeouts.ts'
+import type { Upgrade, Upgraded } from './upgrade.ts'
 
 export type ConsumerHeartbeatResponse = Input<typeof ConsumerGroupHeartbeatResponse>
 
@@ -41,15 +41,31 @@ const UNCHANGED = -1
  * if needed, and reconciles the member with it.
  */
 export class ConsumerGroupHeartbeat {
+  private readonly services: GroupServices
+  private readonly settings: GroupSettings
+  private readonly timeouts: MemberTimeouts
+  private readonly regexes: RegexSubscriptions
+  private readonly targets: ConsumerGroupTargets
+  private readonly reconciliation: MemberReconciliation
+  private readonly upgrade: Upgrade
+
   constructor(
-    private readonly services: GroupServices,
-    private readonly settings: GroupSettings,
-    private readonly timeouts: MemberTimeouts,
-    private readonly regexes: RegexSubscriptions,
-    private readonly targets: ConsumerGroupTargets,
-    private readonly reconciliation: MemberReconciliation,
-    private readonly upgrade: Upgrade,
-  ) {}
+    services: GroupServices,
+    settings: GroupSettings,
+    timeouts: MemberTimeouts,
+    regexes: RegexSubscriptions,
+    targets: ConsumerGroupTargets,
+    reconciliation: MemberReconciliation,
+    upgrade: Upgrade,
+  ) {
+    this.services = services
+    this.settings = settings
+    this.timeouts = timeouts
+    this.regexes = regexes
+    this.targets = targets
+    this.reconciliation = reconciliation
+    this.upgrade = upgrade
+  }
 
   /** @throws KafkaError the error for the response */
   run(

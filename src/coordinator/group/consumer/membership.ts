@@ -1,16 +1,16 @@
-import { ErrorCode, KafkaError } from '../../../protocol/errors.js'
-import type { CoordinatorRecord } from '../../runtime/record.js'
-import { NO_TARGET } from '../modern/assignor.js'
-import type { EpochAssignment, OwnedPartitions } from '../modern/current-assignment.js'
-import { JOINING_MEMBER_EPOCH, requireReleased } from '../modern/modern-member.js'
-import type { ConsumerGroup } from './consumer-group.js'
-import { type ConsumerGroupMember, usesClassicProtocol } from './consumer-group-member.js'
+import { ErrorCode, KafkaError } from '../../../protocol/errors.ts'
+import type { CoordinatorRecord } from '../../runtime/record.ts'
+import { NO_TARGET } from '../modern/assignor.ts'
+import type { EpochAssignment, OwnedPartitions } from '../modern/current-assignment.ts'
+import { JOINING_MEMBER_EPOCH, requireReleased } from '../modern/modern-member.ts'
+import type { ConsumerGroup } from './consumer-group.ts'
+import { type ConsumerGroupMember, usesClassicProtocol } from './consumer-group-member.ts'
 import {
   currentAssignmentRecord,
   memberSubscriptionRecord,
   memberTombstones,
   targetAssignmentRecord,
-} from './records.js'
+} from './records.ts'
 
 /**
  * Returns the member for a join. A static member inherits its previous incarnation's assignment.

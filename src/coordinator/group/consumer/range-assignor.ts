@@ -1,5 +1,5 @@
-import { bucketsOfMapFor, inHashOrder } from '../../../protocol/java/hash.js'
-import { uuidHashCode } from '../../../protocol/java/uuid.js'
+import { bucketsOfMapFor, inHashOrder } from '../../../protocol/java/hash.ts'
+import { uuidHashCode } from '../../../protocol/java/uuid.ts'
 import {
   type GroupAssignment,
   type GroupSpec,
@@ -7,7 +7,7 @@ import {
   type PartitionAssignor,
   PartitionAssignorError,
   type SubscribedTopicDescriber,
-} from '../modern/assignor.js'
+} from '../modern/assignor.ts'
 
 /**
  * Assigns each member a range of each topic's partitions (Kafka's `RangeAssignor`). Topics with the

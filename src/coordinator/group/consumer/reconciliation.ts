@@ -1,17 +1,17 @@
-import type { CoordinatorRecord } from '../../runtime/record.js'
-import type { GroupServices } from '../group-services.js'
-import { type OwnedPartitions, reconcile } from '../modern/current-assignment.js'
-import { subscribedTopicIds } from '../modern/subscriptions.js'
-import type { Target } from '../modern/target-assignment.js'
-import type { ConsumerGroup } from './consumer-group.js'
+import type { CoordinatorRecord } from '../../runtime/record.ts'
+import type { GroupServices } from '../group-services.ts'
+import { type OwnedPartitions, reconcile } from '../modern/current-assignment.ts'
+import { subscribedTopicIds } from '../modern/subscriptions.ts'
+import type { Target } from '../modern/target-assignment.ts'
+import type { ConsumerGroup } from './consumer-group.ts'
 import {
   type ConsumerGroupMember,
   isReconciledTo,
   sameMember,
   usesClassicProtocol,
-} from './consumer-group-member.js'
-import { currentAssignmentRecord } from './records.js'
-import type { MemberTimeouts } from './timeouts.js'
+} from './consumer-group-member.ts'
+import { currentAssignmentRecord } from './records.ts'
+import type { MemberTimeouts } from './timeouts.ts'
 
 /** The state that a member reports in the request that reconciles it. */
 export interface MemberReport {
@@ -26,10 +26,13 @@ export interface Reconciled {
 
 /** Reconciles each member with its target assignment independently. */
 export class MemberReconciliation {
-  constructor(
-    private readonly services: GroupServices,
-    private readonly timeouts: MemberTimeouts,
-  ) {}
+  private readonly services: GroupServices
+  private readonly timeouts: MemberTimeouts
+
+  constructor(services: GroupServices, timeouts: MemberTimeouts) {
+    this.services = services
+    this.timeouts = timeouts
+  }
 
   /** Moves the member as close to its target as is currently possible. */
   run(

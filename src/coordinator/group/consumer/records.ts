@@ -1,4 +1,4 @@
-import type { AnyMessage } from '../../../protocol/codec/index.js'
+import type { AnyMessage } from '../../../protocol/codec/index.ts'
 import {
   ConsumerGroupCurrentMemberAssignmentKey,
   type ConsumerGroupCurrentMemberAssignmentValue,
@@ -13,13 +13,13 @@ import {
   type ConsumerGroupTargetAssignmentMemberValue,
   ConsumerGroupTargetAssignmentMetadataKey,
   type ConsumerGroupTargetAssignmentMetadataValue,
-} from '../../../protocol/schema/consumer-group-records.js'
-import type { CoordinatorRecord } from '../../runtime/record.js'
-import type { MemberAssignment } from '../modern/assignor.js'
-import type { EpochAssignment } from '../modern/current-assignment.js'
-import type { ResolvedRegularExpression } from '../modern/subscribing-group.js'
-import type { ConsumerGroup } from './consumer-group.js'
-import type { ConsumerGroupMember } from './consumer-group-member.js'
+} from '../../../protocol/schema/consumer-group-records.ts'
+import type { CoordinatorRecord } from '../../runtime/record.ts'
+import type { MemberAssignment } from '../modern/assignor.ts'
+import type { EpochAssignment } from '../modern/current-assignment.ts'
+import type { ResolvedRegularExpression } from '../modern/subscribing-group.ts'
+import type { ConsumerGroup } from './consumer-group.ts'
+import type { ConsumerGroupMember } from './consumer-group-member.ts'
 
 /** The consumer group records (Kafka's `GroupCoordinatorRecordHelpers`). */
 

@@ -1,14 +1,14 @@
-import type { CoordinatorRecord } from '../../runtime/record.js'
-import { EMPTY_OUTCOME, type Outcome } from '../../runtime/state-machine.js'
-import type { GroupMetadataChange } from '../group-metadata.js'
-import type { GroupServices } from '../group-services.js'
-import { countTopics, sameSet } from '../modern/collections.js'
-import { regexOf } from '../modern/modern-member.js'
-import type { ResolvedRegularExpression } from '../modern/subscribing-group.js'
-import { regexesAfter } from '../modern/subscriptions.js'
-import type { ConsumerGroup } from './consumer-group.js'
-import type { ConsumerGroupMember } from './consumer-group-member.js'
-import { groupEpochRecord, regularExpressionRecord, regularExpressionTombstone } from './records.js'
+import type { CoordinatorRecord } from '../../runtime/record.ts'
+import { EMPTY_OUTCOME, type Outcome } from '../../runtime/state-machine.ts'
+import type { GroupMetadataChange } from '../group-metadata.ts'
+import type { GroupServices } from '../group-services.ts'
+import { countTopics, sameSet } from '../modern/collections.ts'
+import { regexOf } from '../modern/modern-member.ts'
+import type { ResolvedRegularExpression } from '../modern/subscribing-group.ts'
+import { regexesAfter } from '../modern/subscriptions.ts'
+import type { ConsumerGroup } from './consumer-group.ts'
+import type { ConsumerGroupMember } from './consumer-group-member.ts'
+import { groupEpochRecord, regularExpressionRecord, regularExpressionTombstone } from './records.ts'
 
 /** Checks whether the client is authorized to describe a topic. */
 export type MayDescribe = (topic: string) => boolean
@@ -31,8 +31,10 @@ export class RegexSubscriptions {
   readonly #resolving = new Set<string>()
   /** The last metadata version that added topics. Initially the version at load time. */
   #versionWithNewTopics: number
+  private readonly services: GroupServices
 
-  constructor(private readonly services: GroupServices) {
+  constructor(services: GroupServices) {
+    this.services = services
     this.#versionWithNewTopics = services.metadata.version
   }
 

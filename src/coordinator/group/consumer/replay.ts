@@ -1,4 +1,4 @@
-import { bucketsOfCopiedSet, inHashOrder } from '../../../protocol/java/hash.js'
+import { bucketsOfCopiedSet, inHashOrder } from '../../../protocol/java/hash.ts'
 import {
   ConsumerGroupCurrentMemberAssignmentKey,
   ConsumerGroupMemberMetadataKey,
@@ -9,13 +9,13 @@ import {
   ConsumerGroupTargetAssignmentMemberKey,
   type ConsumerGroupTargetAssignmentMemberValue,
   ConsumerGroupTargetAssignmentMetadataKey,
-} from '../../../protocol/schema/consumer-group-records.js'
-import type { GroupStore } from '../group-store.js'
-import type { MemberAssignment } from '../modern/assignor.js'
-import { NO_PARTITIONS } from '../modern/current-assignment.js'
-import { type ExtraRecordHandler, GroupReplay, type MemberRemoved } from '../modern/group-replay.js'
-import type { ConsumerGroup } from './consumer-group.js'
-import { withCurrentAssignment, withSubscription } from './consumer-group-member.js'
+} from '../../../protocol/schema/consumer-group-records.ts'
+import type { GroupStore } from '../group-store.ts'
+import type { MemberAssignment } from '../modern/assignor.ts'
+import { NO_PARTITIONS } from '../modern/current-assignment.ts'
+import { type ExtraRecordHandler, GroupReplay, type MemberRemoved } from '../modern/group-replay.ts'
+import type { ConsumerGroup } from './consumer-group.ts'
+import { withCurrentAssignment, withSubscription } from './consumer-group-member.ts'
 
 const types = {
   group: ConsumerGroupMetadataKey.key,

@@ -1,22 +1,21 @@
-import type { GroupServices } from '../group-services.js'
-import type { GroupSettings } from '../modern/group-settings.js'
-import { MemberTimeouts as ModernTimeouts } from '../modern/member-timeouts.js'
-import type { ConsumerGroupMember } from './consumer-group-member.js'
-import type { Fencing } from './fencing.js'
+import type { GroupServices } from '../group-services.ts'
+import type { GroupSettings } from '../modern/group-settings.ts'
+import { MemberTimeouts as ModernTimeouts } from '../modern/member-timeouts.ts'
+import type { ConsumerGroupMember } from './consumer-group-member.ts'
+import type { Fencing } from './fencing.ts'
 
 /** Consumer group member timeouts, including the join and sync timeouts of classic members. */
 export class MemberTimeouts extends ModernTimeouts<ConsumerGroupMember> {
-  constructor(
-    private readonly groupServices: GroupServices,
-    settings: GroupSettings,
-    fencing: Fencing,
-  ) {
+  private readonly groupServices: GroupServices
+
+  constructor(groupServices: GroupServices, settings: GroupSettings, fencing: Fencing) {
     const { groups } = groupServices
     super(groupServices, settings, {
       kind: 'consumer',
       member: (groupId, memberId) => groups.consumer.get(groupId)?.member(memberId),
       fence: (groupId, member) => fencing.fence(groups.consumer.get(groupId)!, [member]),
     })
+    this.groupServices = groupServices
   }
 
   /** Gives a classic member its rebalance timeout to rejoin. */

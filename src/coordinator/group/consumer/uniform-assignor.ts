@@ -4,8 +4,8 @@ import {
   bucketsOfGrownMap,
   bucketsOfMapFor,
   inHashOrder,
-} from '../../../protocol/java/hash.js'
-import { compareUuids, uuidHashCode } from '../../../protocol/java/uuid.js'
+} from '../../../protocol/java/hash.ts'
+import { compareUuids, uuidHashCode } from '../../../protocol/java/uuid.ts'
 import {
   type GroupAssignment,
   type GroupSpec,
@@ -13,7 +13,7 @@ import {
   type PartitionAssignor,
   PartitionAssignorError,
   type SubscribedTopicDescriber,
-} from '../modern/assignor.js'
+} from '../modern/assignor.ts'
 
 /** Spreads partitions evenly while moving as few as possible (Kafka's `UniformAssignor`). */
 export const uniformAssignor: PartitionAssignor = {
@@ -40,11 +40,12 @@ class HomogeneousAssignment {
   readonly #hashes = new Map<string, number>()
   /** Number of remaining members that get one extra partition. */
   #extras = 0
+  private readonly group: GroupSpec
+  private readonly topics: SubscribedTopicDescriber
 
-  constructor(
-    private readonly group: GroupSpec,
-    private readonly topics: SubscribedTopicDescriber,
-  ) {
+  constructor(group: GroupSpec, topics: SubscribedTopicDescriber) {
+    this.group = group
+    this.topics = topics
     this.#topicIds = group.memberSubscription(group.memberIds[0]!).subscribedTopicIds
   }
 
@@ -182,12 +183,11 @@ class HeterogeneousAssignment {
   /** The partition count of each member. */
   readonly #sizes: Int32Array
   readonly #balancer: MemberBalancer
+  private readonly group: GroupSpec
 
   /** @throws PartitionAssignorError if a subscribed topic does not exist */
-  constructor(
-    private readonly group: GroupSpec,
-    topics: SubscribedTopicDescriber,
-  ) {
+  constructor(group: GroupSpec, topics: SubscribedTopicDescriber) {
+    this.group = group
     this.#topics = subscribedTopics(group, topics)
     this.#sizes = new Int32Array(group.memberIds.length)
     this.#balancer = new MemberBalancer(this.#sizes)
@@ -344,9 +344,12 @@ class MemberBalancer {
   #mostEnd = 0
   #mostLevel = 0
   #nextMost = 0
+  private readonly sizes: Int32Array
 
   /** @param sizes the partition count of each member, by member index */
-  constructor(private readonly sizes: Int32Array) {}
+  constructor(sizes: Int32Array) {
+    this.sizes = sizes
+  }
 
   /**
    * Restarts with another set of members.
@@ -432,8 +435,11 @@ class TargetPartitions {
   #buckets = 0
   /** The topic ids. Those in the same bucket are in bucket order. */
   #topicIds: string[] = []
+  private readonly old: MemberAssignment
 
-  constructor(private readonly old: MemberAssignment) {}
+  constructor(old: MemberAssignment) {
+    this.old = old
+  }
 
   /** @param expected the initial capacity of Kafka's set for this topic, if it specifies one */
   add(topicId: string, partition: number, expected?: number): void {

@@ -1,25 +1,25 @@
-import { DecodeError } from '../../../protocol/codec/index.js'
-import { decodeAssignment, decodeSubscription } from '../../../protocol/consumer-protocol.js'
-import { ErrorCode, KafkaError } from '../../../protocol/errors.js'
-import type { CoordinatorRecord } from '../../runtime/record.js'
-import type { ClassicGroup } from '../classic/classic-group.js'
-import type { ClassicMember } from '../classic/classic-member.js'
-import { groupTombstone } from '../group-records.js'
-import type { GroupServices } from '../group-services.js'
-import { type MemberAssignment, NO_TARGET } from '../modern/assignor.js'
-import { atEpoch, MemberState } from '../modern/current-assignment.js'
-import { ConsumerGroup } from './consumer-group.js'
-import { type ConsumerGroupMember, newMember } from './consumer-group-member.js'
-import { byTopicId } from './embedded-protocol.js'
-import { migrationPolicy } from './migration-policy.js'
+import { DecodeError } from '../../../protocol/codec/index.ts'
+import { decodeAssignment, decodeSubscription } from '../../../protocol/consumer-protocol.ts'
+import { ErrorCode, KafkaError } from '../../../protocol/errors.ts'
+import type { CoordinatorRecord } from '../../runtime/record.ts'
+import type { ClassicGroup } from '../classic/classic-group.ts'
+import type { ClassicMember } from '../classic/classic-member.ts'
+import { groupTombstone } from '../group-records.ts'
+import type { GroupServices } from '../group-services.ts'
+import { type MemberAssignment, NO_TARGET } from '../modern/assignor.ts'
+import { atEpoch, MemberState } from '../modern/current-assignment.ts'
+import { ConsumerGroup } from './consumer-group.ts'
+import { type ConsumerGroupMember, newMember } from './consumer-group-member.ts'
+import { byTopicId } from './embedded-protocol.ts'
+import { migrationPolicy } from './migration-policy.ts'
 import {
   currentAssignmentRecord,
   groupEpochRecord,
   memberSubscriptionRecord,
   targetAssignmentMetadataRecord,
   targetAssignmentRecord,
-} from './records.js'
-import type { MemberTimeouts } from './timeouts.js'
+} from './records.ts'
+import type { MemberTimeouts } from './timeouts.ts'
 
 /** The result of converting a classic group to a consumer group. */
 export interface Upgraded {
@@ -36,10 +36,13 @@ export interface Upgraded {
  * their assignments and continue to use the classic protocol.
  */
 export class Upgrade {
-  constructor(
-    private readonly services: GroupServices,
-    private readonly timeouts: MemberTimeouts,
-  ) {}
+  private readonly services: GroupServices
+  private readonly timeouts: MemberTimeouts
+
+  constructor(services: GroupServices, timeouts: MemberTimeouts) {
+    this.services = services
+    this.timeouts = timeouts
+  }
 
   /**
    * @throws KafkaError GROUP_ID_NOT_FOUND if the upgrade is not allowed or not possible,

@@ -1,5 +1,5 @@
-import { ErrorCode, KafkaError } from '../../../protocol/errors.js'
-import type { MemberAssignment } from './assignor.js'
+import { ErrorCode, KafkaError } from '../../../protocol/errors.ts'
+import type { MemberAssignment } from './assignor.ts'
 
 /** A member's reconciliation state (Kafka's `MemberState`). */
 export const MemberState = {

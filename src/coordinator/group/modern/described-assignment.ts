@@ -1,4 +1,4 @@
-import type { GroupMetadata } from '../group-metadata.js'
+import type { GroupMetadata } from '../group-metadata.ts'
 
 /** An assignment as it appears in describe responses. */
 export interface DescribedAssignment {

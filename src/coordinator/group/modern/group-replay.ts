@@ -1,6 +1,6 @@
-import type { CoordinatorRecord } from '../../runtime/record.js'
-import type { ModernGroup } from './modern-group.js'
-import { LEAVING_MEMBER_EPOCH, type ModernMember } from './modern-member.js'
+import type { CoordinatorRecord } from '../../runtime/record.ts'
+import type { ModernGroup } from './modern-group.ts'
+import { LEAVING_MEMBER_EPOCH, type ModernMember } from './modern-member.ts'
 
 /** Called when a member's tombstone is replayed. */
 export type MemberRemoved = (groupId: string, memberId: string) => void
@@ -60,11 +60,12 @@ export class GroupReplay<
   Target,
 > {
   readonly #types: ReadonlySet<number>
+  private readonly kind: ReplayedKind<Group, Member, Target>
+  private readonly onMemberRemoved: MemberRemoved
 
-  constructor(
-    private readonly kind: ReplayedKind<Group, Member, Target>,
-    private readonly onMemberRemoved: MemberRemoved,
-  ) {
+  constructor(kind: ReplayedKind<Group, Member, Target>, onMemberRemoved: MemberRemoved) {
+    this.kind = kind
+    this.onMemberRemoved = onMemberRemoved
     this.#types = new Set([...Object.values(kind.types), ...kind.extraRecords.keys()])
   }
 

@@ -1,5 +1,5 @@
-import type { ModernGroupConfig, ModernGroupKind } from '../group-config.js'
-import type { GroupMetadata } from '../group-metadata.js'
+import type { ModernGroupConfig, ModernGroupKind } from '../group-config.ts'
+import type { GroupMetadata } from '../group-metadata.ts'
 
 interface Setting {
   readonly value: number
@@ -12,11 +12,15 @@ interface Setting {
  * broker defaults (Kafka's `GroupConfigManager`).
  */
 export class GroupSettings {
-  constructor(
-    private readonly kind: ModernGroupKind,
-    private readonly metadata: GroupMetadata,
-    private readonly config: ModernGroupConfig,
-  ) {}
+  private readonly kind: ModernGroupKind
+  private readonly metadata: GroupMetadata
+  private readonly config: ModernGroupConfig
+
+  constructor(kind: ModernGroupKind, metadata: GroupMetadata, config: ModernGroupConfig) {
+    this.kind = kind
+    this.metadata = metadata
+    this.config = config
+  }
 
   sessionTimeoutMs(groupId: string): number {
     const { config } = this

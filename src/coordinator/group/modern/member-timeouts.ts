@@ -1,17 +1,17 @@
-import type { Clock } from '../../../env/time/clock.js'
-import { ErrorCode, type KafkaError } from '../../../protocol/errors.js'
-import type { CoordinatorRecord } from '../../runtime/record.js'
+import type { Clock } from '../../../env/time/clock.ts'
+import { ErrorCode, type KafkaError } from '../../../protocol/errors.ts'
+import type { CoordinatorRecord } from '../../runtime/record.ts'
 import {
   EMPTY_OUTCOME,
   type Operation,
   type Outcome,
   type TimerId,
-} from '../../runtime/state-machine.js'
-import type { GroupServices } from '../group-services.js'
-import { MemberState } from './current-assignment.js'
-import type { GroupSettings } from './group-settings.js'
-import type { ModernGroup } from './modern-group.js'
-import type { ModernMember } from './modern-member.js'
+} from '../../runtime/state-machine.ts'
+import type { GroupServices } from '../group-services.ts'
+import { MemberState } from './current-assignment.ts'
+import type { GroupSettings } from './group-settings.ts'
+import type { ModernGroup } from './modern-group.ts'
+import type { ModernMember } from './modern-member.ts'
 
 /** Delay before retrying to fence a member after the append failed. */
 const RETRY_BACKOFF_MS = 500
@@ -36,18 +36,26 @@ export interface MemberTimeout extends MemberTimer {
  * Timers that fence the members of one group type. Soft state, restarted when groups are loaded.
  */
 export class MemberTimers {
+  private readonly services: Pick<GroupServices, 'clocks' | 'connections' | 'context' | 'logger'>
+  private readonly kind: string
+  private readonly fence: (
+    groupId: string,
+    memberId: string,
+  ) => readonly CoordinatorRecord[] | undefined
+
   /**
    * @param kind the group type, which keeps the timers of different types apart
    * @param fence returns the records that remove a member, or undefined if it no longer exists
    */
   constructor(
-    private readonly services: Pick<GroupServices, 'clocks' | 'connections' | 'context' | 'logger'>,
-    private readonly kind: string,
-    private readonly fence: (
-      groupId: string,
-      memberId: string,
-    ) => readonly CoordinatorRecord[] | undefined,
-  ) {}
+    services: Pick<GroupServices, 'clocks' | 'connections' | 'context' | 'logger'>,
+    kind: string,
+    fence: (groupId: string, memberId: string) => readonly CoordinatorRecord[] | undefined,
+  ) {
+    this.services = services
+    this.kind = kind
+    this.fence = fence
+  }
 
   /** Starts or restarts a timer. */
   set(timeout: MemberTimeout): void {
@@ -122,12 +130,14 @@ export interface TimedMembers<Member> {
 /** The session and rebalance timeouts of members. */
 export class MemberTimeouts<Member extends RevokingMember> {
   protected readonly timers: MemberTimers
+  private readonly services: GroupServices
+  private readonly settings: GroupSettings
+  private readonly members: TimedMembers<Member>
 
-  constructor(
-    private readonly services: GroupServices,
-    private readonly settings: GroupSettings,
-    private readonly members: TimedMembers<Member>,
-  ) {
+  constructor(services: GroupServices, settings: GroupSettings, members: TimedMembers<Member>) {
+    this.services = services
+    this.settings = settings
+    this.members = members
     this.timers = new MemberTimers(services, members.kind, (groupId, memberId) => {
       const member = members.member(groupId, memberId)
       return member && members.fence(groupId, member)

@@ -1,11 +1,11 @@
-import { ErrorCode, KafkaError } from '../../../protocol/errors.js'
+import { ErrorCode, KafkaError } from '../../../protocol/errors.ts'
 import {
   bucketsOfGrownMap,
   inHashOrder,
   inTimelineOrder,
   javaHashCode,
-} from '../../../protocol/java/hash.js'
-import type { ModernMember } from './modern-member.js'
+} from '../../../protocol/java/hash.ts'
+import type { ModernMember } from './modern-member.ts'
 
 const INITIAL_EPOCH = 1
 /** Maximum time between metadata refreshes. Topic changes normally trigger them sooner. */
@@ -64,8 +64,11 @@ export abstract class ModernGroup<Member extends ModernMember = ModernMember, Ta
    */
   #metadataRefreshDeadlineMs = 0
   #metadataRefreshEpoch = 0
+  readonly groupId: string
 
-  constructor(readonly groupId: string) {}
+  constructor(groupId: string) {
+    this.groupId = groupId
+  }
 
   /** The state name that clients see. */
   abstract get state(): string

@@ -1,4 +1,4 @@
-import { ErrorCode, KafkaError } from '../../../protocol/errors.js'
+import { ErrorCode, KafkaError } from '../../../protocol/errors.ts'
 
 /** The `memberEpoch` of a member that joins or rejoins. */
 export const JOINING_MEMBER_EPOCH = 0

@@ -1,6 +1,6 @@
-import { ErrorCode, KafkaError } from '../../../protocol/errors.js'
-import type { ModernGroup } from './modern-group.js'
-import type { ModernMember } from './modern-member.js'
+import { ErrorCode, KafkaError } from '../../../protocol/errors.ts'
+import type { ModernGroup } from './modern-group.ts'
+import type { ModernMember } from './modern-member.ts'
 
 /** The member identity in an offset commit request. */
 export interface Committer {

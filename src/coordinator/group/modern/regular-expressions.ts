@@ -1,7 +1,7 @@
 import type { RE2JS, RE2JSSyntaxException } from 're2js'
-import type { Executor, Job } from '../../../env/threads/executor.js'
-import { ErrorCode, KafkaError } from '../../../protocol/errors.js'
-import { compileRe2 } from '../../../protocol/java/re2.js'
+import type { Executor, Job } from '../../../env/threads/executor.ts'
+import { ErrorCode, KafkaError } from '../../../protocol/errors.ts'
+import { compileRe2 } from '../../../protocol/java/re2.ts'
 
 /** Maximum number of cached compiled expressions. */
 export const MAX_COMPILED = 100
@@ -68,9 +68,12 @@ export class RegularExpressions {
   readonly #compiled = new Map<string, RE2JS>()
   /** The syntax errors of recently checked long expressions. Undefined means valid. */
   readonly #checked = new Map<string, string | undefined>()
+  private readonly executor: Executor
 
   /** @param executor runs expensive compilations and matches */
-  constructor(private readonly executor: Executor) {}
+  constructor(executor: Executor) {
+    this.executor = executor
+  }
 
   /**
    * Validates a long expression in a worker and caches the result for {@link require}.

@@ -1,4 +1,4 @@
-import { ErrorCode, KafkaError } from '../../../protocol/errors.js'
+import { ErrorCode, KafkaError } from '../../../protocol/errors.ts'
 
 /** Matches the strings that Java's `trim` reduces to empty. */
 const BLANK = /^[\0- ]*$/

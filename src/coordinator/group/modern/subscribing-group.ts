@@ -1,7 +1,7 @@
-import { type MemberAssignment, NO_TARGET } from './assignor.js'
-import { type Counts, count, countTopics, type SubscriptionCounts } from './collections.js'
-import { ModernGroup } from './modern-group.js'
-import { type ModernMember, regexOf, type SubscribingMember } from './modern-member.js'
+import { type MemberAssignment, NO_TARGET } from './assignor.ts'
+import { type Counts, count, countTopics, type SubscriptionCounts } from './collections.ts'
+import { ModernGroup } from './modern-group.ts'
+import { type ModernMember, regexOf, type SubscribingMember } from './modern-member.ts'
 
 /** The topics that a regular expression matched (Kafka's `ResolvedRegularExpression`). */
 export interface ResolvedRegularExpression {

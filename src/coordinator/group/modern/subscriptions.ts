@@ -1,9 +1,9 @@
-import { bucketsOfCopiedSet, inHashOrder, javaHashCode } from '../../../protocol/java/hash.js'
-import type { GroupMetadata } from '../group-metadata.js'
-import type { SubscriptionType } from './assignor.js'
-import { type Counts, count, countTopics, type SubscriptionCounts } from './collections.js'
-import { regexOf, type SubscribingMember } from './modern-member.js'
-import type { ResolvedRegularExpression, SubscribingGroup } from './subscribing-group.js'
+import { bucketsOfCopiedSet, inHashOrder, javaHashCode } from '../../../protocol/java/hash.ts'
+import type { GroupMetadata } from '../group-metadata.ts'
+import type { SubscriptionType } from './assignor.ts'
+import { type Counts, count, countTopics, type SubscriptionCounts } from './collections.ts'
+import { regexOf, type SubscribingMember } from './modern-member.ts'
+import type { ResolvedRegularExpression, SubscribingGroup } from './subscribing-group.ts'
 
 /** The combined subscription of a group's members. */
 export interface GroupSubscription {

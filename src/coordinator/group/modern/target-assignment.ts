@@ -1,9 +1,9 @@
-import type { Logger } from '../../../env/logger.js'
-import { ErrorCode, KafkaError } from '../../../protocol/errors.js'
-import { invariant } from '../../../util/invariant.js'
-import type { CoordinatorRecord } from '../../runtime/record.js'
-import type { GroupMetadata } from '../group-metadata.js'
-import type { GroupServices } from '../group-services.js'
+import type { Logger } from '../../../env/logger.ts'
+import { ErrorCode, KafkaError } from '../../../protocol/errors.ts'
+import { invariant } from '../../../util/invariant.ts'
+import type { CoordinatorRecord } from '../../runtime/record.ts'
+import type { GroupMetadata } from '../group-metadata.ts'
+import type { GroupServices } from '../group-services.ts'
 import {
   type GroupSpec,
   type MemberAssignment,
@@ -13,12 +13,12 @@ import {
   PartitionAssignorError,
   type SubscribedTopicDescriber,
   type SubscriptionType,
-} from './assignor.js'
-import { sameSet } from './collections.js'
-import type { ModernGroup } from './modern-group.js'
-import type { ModernMember, SubscribingMember } from './modern-member.js'
-import type { SubscribingGroup } from './subscribing-group.js'
-import { subscribedTopicIds, subscriptionAfter, subscriptionTypeAfter } from './subscriptions.js'
+} from './assignor.ts'
+import { sameSet } from './collections.ts'
+import type { ModernGroup } from './modern-group.ts'
+import type { ModernMember, SubscribingMember } from './modern-member.ts'
+import type { SubscribingGroup } from './subscribing-group.ts'
+import { subscribedTopicIds, subscriptionAfter, subscriptionTypeAfter } from './subscriptions.ts'
 
 /** A member's target assignment and its epoch. */
 export interface Target {
@@ -60,13 +60,16 @@ export class TargetAssignments<
   Group extends SubscribingGroup<Member>,
   Member extends SubscribingMember,
 > {
+  private readonly services: Pick<GroupServices, 'clocks' | 'logger' | 'metadata' | 'topicHashes'>
+  private readonly kind: GroupKind<Group, Member>
+
   constructor(
-    private readonly services: Pick<
-      GroupServices,
-      'clocks' | 'logger' | 'metadata' | 'topicHashes'
-    >,
-    private readonly kind: GroupKind<Group, Member>,
-  ) {}
+    services: Pick<GroupServices, 'clocks' | 'logger' | 'metadata' | 'topicHashes'>,
+    kind: GroupKind<Group, Member>,
+  ) {
+    this.services = services
+    this.kind = kind
+  }
 
   /**
    * Returns the member's current target and the records that establish it.
@@ -258,8 +261,10 @@ class UpdatedGroupSpec implements GroupSpec {
   readonly #assigned = new Map<string, Uint8Array>()
   /** The id of the static member that the updated member replaces. */
   readonly #replaced: string | undefined
+  private readonly options: UpdatedGroup
 
-  constructor(private readonly options: UpdatedGroup) {
+  constructor(options: UpdatedGroup) {
+    this.options = options
     const { group, updatedMember, subscriptionType } = options
     this.subscriptionType = subscriptionType
     const { memberId, instanceId } = updatedMember
@@ -320,7 +325,11 @@ class UpdatedGroupSpec implements GroupSpec {
 }
 
 class MetadataDescriber implements SubscribedTopicDescriber {
-  constructor(private readonly metadata: GroupMetadata) {}
+  private readonly metadata: GroupMetadata
+
+  constructor(metadata: GroupMetadata) {
+    this.metadata = metadata
+  }
 
   numPartitions(topicId: string): number {
     return this.metadata.topicById(topicId)?.partitionCount ?? -1

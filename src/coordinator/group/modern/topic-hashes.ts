@@ -1,5 +1,5 @@
-import type { GroupMetadata, GroupMetadataChange, GroupTopic } from '../group-metadata.js'
-import { xxh3 } from './xxh3.js'
+import type { GroupMetadata, GroupMetadataChange, GroupTopic } from '../group-metadata.ts'
+import { xxh3 } from './xxh3.ts'
 
 /**
  * A cache of topic hashes (KIP-1101). An entry is dropped when its topic changes, so the number of
@@ -9,8 +9,11 @@ export class TopicHashes {
   readonly #hashes = new Map<string, bigint>()
   /** The last result, since consecutive members usually have the same topics. */
   #last: { readonly names: readonly string[]; readonly hash: bigint } | undefined
+  private readonly metadata: GroupMetadata
 
-  constructor(private readonly metadata: GroupMetadata) {}
+  constructor(metadata: GroupMetadata) {
+    this.metadata = metadata
+  }
 
   /** Returns the combined hash of a group's topics, ignoring those that do not exist. */
   ofGroup(topicNames: Iterable<string>): bigint {

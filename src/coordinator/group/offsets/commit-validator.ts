@@ -1,19 +1,19 @@
-import { ErrorCode, KafkaError } from '../../../protocol/errors.js'
-import type { OffsetCommitRequest } from '../../../protocol/schema/offset-commit.js'
-import type { TxnOffsetCommitRequest } from '../../../protocol/schema/txn-offset-commit.js'
-import type { ClassicGroup } from '../classic/classic-group.js'
-import type { ClassicGroups } from '../classic/classic-groups.js'
-import { ConsumerGroup } from '../consumer/consumer-group.js'
-import { consumerCommitRules } from '../consumer/consumer-group-member.js'
-import type { GroupServices } from '../group-services.js'
-import type { GroupWithOffsets } from '../group-store.js'
+import { ErrorCode, KafkaError } from '../../../protocol/errors.ts'
+import type { OffsetCommitRequest } from '../../../protocol/schema/offset-commit.ts'
+import type { TxnOffsetCommitRequest } from '../../../protocol/schema/txn-offset-commit.ts'
+import type { ClassicGroup } from '../classic/classic-group.ts'
+import type { ClassicGroups } from '../classic/classic-groups.ts'
+import { ConsumerGroup } from '../consumer/consumer-group.ts'
+import { consumerCommitRules } from '../consumer/consumer-group-member.ts'
+import type { GroupServices } from '../group-services.ts'
+import type { GroupWithOffsets } from '../group-store.ts'
 import {
   ANY_PARTITION,
   type Committer,
   type PartitionCommitValidator,
   validateOffsetCommit,
-} from '../modern/offset-validation.js'
-import { StreamsGroup, streamsCommitRules } from '../streams/streams-group.js'
+} from '../modern/offset-validation.ts'
+import { StreamsGroup, streamsCommitRules } from '../streams/streams-group.ts'
 
 /** The first OffsetCommit version that supports GROUP_ID_NOT_FOUND (KIP-848). */
 const VERSION_WITH_GROUP_ID_NOT_FOUND = 9
@@ -22,10 +22,13 @@ const TXN_VERSION_WITH_EPOCH_ERRORS = 6
 
 /** Validates which clients may commit offsets, and for which partitions. */
 export class CommitValidator {
-  constructor(
-    private readonly services: GroupServices,
-    private readonly classic: ClassicGroups,
-  ) {}
+  private readonly services: GroupServices
+  private readonly classic: ClassicGroups
+
+  constructor(services: GroupServices, classic: ClassicGroups) {
+    this.services = services
+    this.classic = classic
+  }
 
   /**
    * Validates an OffsetCommit request, which also counts as a classic member's heartbeat.

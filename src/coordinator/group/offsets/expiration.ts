@@ -1,8 +1,8 @@
-import type { CoordinatorRecord } from '../../runtime/record.js'
-import { ClassicGroup } from '../classic/classic-group.js'
-import { NO_EXPIRATION, offsetTombstone, tombstonesOf } from '../group-records.js'
-import type { GroupWithOffsets } from '../group-store.js'
-import type { CommittedOffset, OffsetState } from './offset-state.js'
+import type { CoordinatorRecord } from '../../runtime/record.ts'
+import { ClassicGroup } from '../classic/classic-group.ts'
+import { NO_EXPIRATION, offsetTombstone, tombstonesOf } from '../group-records.ts'
+import type { GroupWithOffsets } from '../group-store.ts'
+import type { CommittedOffset, OffsetState } from './offset-state.ts'
 
 /**
  * Returns when an offset's retention began. Undefined if none of the group's offsets may expire.

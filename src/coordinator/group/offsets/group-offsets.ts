@@ -1,16 +1,16 @@
-import { ErrorCode, KafkaError } from '../../../protocol/errors.js'
-import type { OffsetCommitRequest } from '../../../protocol/schema/offset-commit.js'
-import type { OffsetDeleteRequest } from '../../../protocol/schema/offset-delete.js'
-import type { TxnOffsetCommitRequest } from '../../../protocol/schema/txn-offset-commit.js'
-import type { CoordinatorRecord } from '../../runtime/record.js'
-import type { Outcome } from '../../runtime/state-machine.js'
-import { ClassicGroup } from '../classic/classic-group.js'
-import type { ClassicGroups } from '../classic/classic-groups.js'
-import { NO_EXPIRATION, offsetCommitRecord, offsetTombstone } from '../group-records.js'
-import type { GroupRequestContext, GroupServices } from '../group-services.js'
-import { CommitValidator } from './commit-validator.js'
-import { matchesTopicId, type OffsetState } from './offset-state.js'
-import type { OffsetCommitResult, OffsetDeleteResult, TxnOffsetCommitResult } from './responses.js'
+import { ErrorCode, KafkaError } from '../../../protocol/errors.ts'
+import type { OffsetCommitRequest } from '../../../protocol/schema/offset-commit.ts'
+import type { OffsetDeleteRequest } from '../../../protocol/schema/offset-delete.ts'
+import type { TxnOffsetCommitRequest } from '../../../protocol/schema/txn-offset-commit.ts'
+import type { CoordinatorRecord } from '../../runtime/record.ts'
+import type { Outcome } from '../../runtime/state-machine.ts'
+import { ClassicGroup } from '../classic/classic-group.ts'
+import type { ClassicGroups } from '../classic/classic-groups.ts'
+import { NO_EXPIRATION, offsetCommitRecord, offsetTombstone } from '../group-records.ts'
+import type { GroupRequestContext, GroupServices } from '../group-services.ts'
+import { CommitValidator } from './commit-validator.ts'
+import { matchesTopicId, type OffsetState } from './offset-state.ts'
+import type { OffsetCommitResult, OffsetDeleteResult, TxnOffsetCommitResult } from './responses.ts'
 
 /** The `retentionTimeMs` that selects the broker's retention. */
 const DEFAULT_RETENTION = -1
@@ -20,14 +20,20 @@ const DEFAULT_TIMESTAMP = -1
 /** Commits and deletes offsets (Kafka's `OffsetMetadataManager`). */
 export class GroupOffsets {
   readonly #validator: CommitValidator
+  private readonly services: GroupServices
+  private readonly state: OffsetState
+  private readonly ensureGroup: (groupId: string) => void
 
   /** @param ensureGroup creates the group: as in Kafka, a commit does so even if every offset is rejected */
   constructor(
-    private readonly services: GroupServices,
-    private readonly state: OffsetState,
+    services: GroupServices,
+    state: OffsetState,
     classic: ClassicGroups,
-    private readonly ensureGroup: (groupId: string) => void,
+    ensureGroup: (groupId: string) => void,
   ) {
+    this.services = services
+    this.state = state
+    this.ensureGroup = ensureGroup
     this.#validator = new CommitValidator(services, classic)
   }
 

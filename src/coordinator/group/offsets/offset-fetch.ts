@@ -1,17 +1,17 @@
-import { ZERO_UUID } from '../../../protocol/codec/index.js'
-import { ErrorCode } from '../../../protocol/errors.js'
-import { ConsumerGroup } from '../consumer/consumer-group.js'
-import { consumerCommitRules } from '../consumer/consumer-group-member.js'
-import type { GroupStore } from '../group-store.js'
-import { validateOffsetFetch } from '../modern/offset-validation.js'
-import { StreamsGroup, streamsCommitRules } from '../streams/streams-group.js'
-import { type CommittedOffset, matchesTopicId, type OffsetState } from './offset-state.js'
+import { ZERO_UUID } from '../../../protocol/codec/index.ts'
+import { ErrorCode } from '../../../protocol/errors.ts'
+import { ConsumerGroup } from '../consumer/consumer-group.ts'
+import { consumerCommitRules } from '../consumer/consumer-group-member.ts'
+import type { GroupStore } from '../group-store.ts'
+import { validateOffsetFetch } from '../modern/offset-validation.ts'
+import { StreamsGroup, streamsCommitRules } from '../streams/streams-group.ts'
+import { type CommittedOffset, matchesTopicId, type OffsetState } from './offset-state.ts'
 import {
   type FetchedPartition,
   type OffsetFetchGroup,
   type OffsetFetchGroupResult,
   partitionWithoutOffset,
-} from './responses.js'
+} from './responses.ts'
 
 /** The state of a partition, at its log end offset or at its high watermark. */
 interface GroupsAndOffsets {

@@ -1,6 +1,6 @@
-import { ZERO_UUID } from '../../../protocol/codec/index.js'
-import { NO_PRODUCER_ID } from '../../../protocol/records/index.js'
-import type { OffsetCommitKey, OffsetCommitValue } from '../../../protocol/schema/group-records.js'
+import { ZERO_UUID } from '../../../protocol/codec/index.ts'
+import { NO_PRODUCER_ID } from '../../../protocol/records/index.ts'
+import type { OffsetCommitKey, OffsetCommitValue } from '../../../protocol/schema/group-records.ts'
 
 /** An offset that a group has committed for a partition (Kafka's `OffsetAndMetadata`). */
 export interface CommittedOffset {

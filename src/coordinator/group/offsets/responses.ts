@@ -1,19 +1,19 @@
-import type { Input } from '../../../protocol/codec/index.js'
-import type { ErrorCode } from '../../../protocol/errors.js'
+import type { Input } from '../../../protocol/codec/index.ts'
+import type { ErrorCode } from '../../../protocol/errors.ts'
 import type {
   OffsetCommitRequest,
   OffsetCommitResponse,
-} from '../../../protocol/schema/offset-commit.js'
-import type { OffsetDeleteResponse } from '../../../protocol/schema/offset-delete.js'
+} from '../../../protocol/schema/offset-commit.ts'
+import type { OffsetDeleteResponse } from '../../../protocol/schema/offset-delete.ts'
 import type {
   OffsetFetchRequest,
   OffsetFetchResponse,
-} from '../../../protocol/schema/offset-fetch.js'
+} from '../../../protocol/schema/offset-fetch.ts'
 import type {
   TxnOffsetCommitRequest,
   TxnOffsetCommitResponse,
-} from '../../../protocol/schema/txn-offset-commit.js'
-import type { SupportedOperation } from '../../runtime/transaction.js'
+} from '../../../protocol/schema/txn-offset-commit.ts'
+import type { SupportedOperation } from '../../runtime/transaction.ts'
 
 /** One group of an OffsetFetch v8+ request. Earlier versions are normalized to this shape. */
 export type OffsetFetchGroup = OffsetFetchRequest['groups'][number]

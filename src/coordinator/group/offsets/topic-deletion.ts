@@ -1,8 +1,8 @@
-import type { Logger } from '../../../env/logger.js'
-import { failureFields } from '../../../network/failure-fields.js'
-import { partitionForKey } from '../../partition-for-key.js'
-import type { CoordinatorRuntime } from '../../runtime/coordinator-runtime.js'
-import { type GroupStateMachine, MAX_TOMBSTONES } from '../group-state-machine.js'
+import type { Logger } from '../../../env/logger.ts'
+import { failureFields } from '../../../network/failure-fields.ts'
+import { partitionForKey } from '../../partition-for-key.ts'
+import type { CoordinatorRuntime } from '../../runtime/coordinator-runtime.ts'
+import { type GroupStateMachine, MAX_TOMBSTONES } from '../group-state-machine.ts'
 
 export interface TopicDeletionOptions {
   readonly runtime: CoordinatorRuntime<GroupStateMachine>

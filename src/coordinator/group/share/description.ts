@@ -1,10 +1,10 @@
-import type { Input } from '../../../protocol/codec/index.js'
-import { ErrorCode } from '../../../protocol/errors.js'
-import type { ShareGroupDescribeResponse } from '../../../protocol/schema/share-group-describe.js'
-import type { GroupMetadata } from '../group-metadata.js'
-import { describedAssignment } from '../modern/described-assignment.js'
-import type { ShareGroup } from './share-group.js'
-import { simpleAssignor } from './simple-assignor.js'
+import type { Input } from '../../../protocol/codec/index.ts'
+import { ErrorCode } from '../../../protocol/errors.ts'
+import type { ShareGroupDescribeResponse } from '../../../protocol/schema/share-group-describe.ts'
+import type { GroupMetadata } from '../group-metadata.ts'
+import { describedAssignment } from '../modern/described-assignment.ts'
+import type { ShareGroup } from './share-group.ts'
+import { simpleAssignor } from './simple-assignor.ts'
 
 export type DescribedShareGroup = Input<typeof ShareGroupDescribeResponse>['groups'][number]
 

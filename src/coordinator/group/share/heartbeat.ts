@@ -1,25 +1,25 @@
-import type { Input } from '../../../protocol/codec/index.js'
-import { ErrorCode, KafkaError } from '../../../protocol/errors.js'
+import type { Input } from '../../../protocol/codec/index.ts'
+import { ErrorCode, KafkaError } from '../../../protocol/errors.ts'
 import type {
   ShareGroupHeartbeatRequest,
   ShareGroupHeartbeatResponse,
-} from '../../../protocol/schema/share-group-heartbeat.js'
-import { messageOf } from '../../response-error.js'
-import type { CoordinatorRecord } from '../../runtime/record.js'
-import type { Outcome } from '../../runtime/state-machine.js'
-import type { GroupMetadata } from '../group-metadata.js'
-import type { GroupRequestContext, GroupServices } from '../group-services.js'
-import type { MemberAssignment } from '../modern/assignor.js'
-import { sameSet } from '../modern/collections.js'
-import type { GroupSettings } from '../modern/group-settings.js'
-import { requireCapacity } from '../modern/modern-group.js'
-import { JOINING_MEMBER_EPOCH, LEAVING_MEMBER_EPOCH } from '../modern/modern-member.js'
-import { invalidRequest, requireNotBlank } from '../modern/request-validation.js'
-import { subscriptionAfter } from '../modern/subscriptions.js'
-import { sameTarget, type Target, type TargetAssignments } from '../modern/target-assignment.js'
-import { currentAssignmentRecord, memberSubscriptionRecord } from './records.js'
-import { ShareGroup, type ShareGroupMember, sameSubscription } from './share-group.js'
-import { partitionsToInitialize, type StateInitialization } from './state-initialization.js'
+} from '../../../protocol/schema/share-group-heartbeat.ts'
+import { messageOf } from '../../response-error.ts'
+import type { CoordinatorRecord } from '../../runtime/record.ts'
+import type { Outcome } from '../../runtime/state-machine.ts'
+import type { GroupMetadata } from '../group-metadata.ts'
+import type { GroupRequestContext, GroupServices } from '../group-services.ts'
+import type { MemberAssignment } from '../modern/assignor.ts'
+import { sameSet } from '../modern/collections.ts'
+import type { GroupSettings } from '../modern/group-settings.ts'
+import { requireCapacity } from '../modern/modern-group.ts'
+import { JOINING_MEMBER_EPOCH, LEAVING_MEMBER_EPOCH } from '../modern/modern-member.ts'
+import { invalidRequest, requireNotBlank } from '../modern/request-validation.ts'
+import { subscriptionAfter } from '../modern/subscriptions.ts'
+import { sameTarget, type Target, type TargetAssignments } from '../modern/target-assignment.ts'
+import { currentAssignmentRecord, memberSubscriptionRecord } from './records.ts'
+import { ShareGroup, type ShareGroupMember, sameSubscription } from './share-group.ts'
+import { partitionsToInitialize, type StateInitialization } from './state-initialization.ts'
 
 export type ShareHeartbeatResponse = Input<typeof ShareGroupHeartbeatResponse>
 
@@ -30,13 +30,25 @@ export type ShareGroupTargets = TargetAssignments<ShareGroup, ShareGroupMember>
  * `GroupMetadataManager.shareGroupHeartbeat`).
  */
 export class ShareGroupHeartbeat {
+  private readonly services: GroupServices
+  private readonly settings: GroupSettings
+  private readonly targets: ShareGroupTargets
+  private readonly initialization: StateInitialization
+  private readonly restartSession: (groupId: string, memberId: string) => void
+
   constructor(
-    private readonly services: GroupServices,
-    private readonly settings: GroupSettings,
-    private readonly targets: ShareGroupTargets,
-    private readonly initialization: StateInitialization,
-    private readonly restartSession: (groupId: string, memberId: string) => void,
-  ) {}
+    services: GroupServices,
+    settings: GroupSettings,
+    targets: ShareGroupTargets,
+    initialization: StateInitialization,
+    restartSession: (groupId: string, memberId: string) => void,
+  ) {
+    this.services = services
+    this.settings = settings
+    this.targets = targets
+    this.initialization = initialization
+    this.restartSession = restartSession
+  }
 
   /** @throws KafkaError the error for the response */
   run(

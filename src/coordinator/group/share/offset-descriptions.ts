@@ -1,18 +1,18 @@
-import { type Input, ZERO_UUID } from '../../../protocol/codec/index.js'
-import { ErrorCode, errorText } from '../../../protocol/errors.js'
+import { type Input, ZERO_UUID } from '../../../protocol/codec/index.ts'
+import { ErrorCode, errorText } from '../../../protocol/errors.ts'
 import type {
   DescribeShareGroupOffsetsRequest,
   DescribeShareGroupOffsetsResponse,
-} from '../../../protocol/schema/describe-share-group-offsets.js'
-import type { TopicPartition } from '../../../protocol/topic-partition.js'
+} from '../../../protocol/schema/describe-share-group-offsets.ts'
+import type { TopicPartition } from '../../../protocol/topic-partition.ts'
 import {
   NO_DELIVERY_COUNT,
   NO_START_OFFSET,
   type SharePersister,
   type ShareStateSummary,
-} from '../../share/persister.js'
-import type { GroupMetadata } from '../group-metadata.js'
-import { partitionsIn, type StateTopic, type StateTopics } from './state-partitions.js'
+} from '../../share/persister.ts'
+import type { GroupMetadata } from '../group-metadata.ts'
+import { partitionsIn, type StateTopic, type StateTopics } from './state-partitions.ts'
 
 export type OffsetsToDescribe = DescribeShareGroupOffsetsRequest['groups'][number]
 export type DescribedOffsets = Input<typeof DescribeShareGroupOffsetsResponse>['groups'][number]
@@ -40,11 +40,15 @@ const NO_LEADER_EPOCH = 0
  * without state is reported with offset -1, not as an error.
  */
 export class OffsetDescriptions {
-  constructor(
-    private readonly metadata: GroupMetadata,
-    private readonly persister: () => SharePersister,
-    private readonly latest: LatestOffsets,
-  ) {}
+  private readonly metadata: GroupMetadata
+  private readonly persister: () => SharePersister
+  private readonly latest: LatestOffsets
+
+  constructor(metadata: GroupMetadata, persister: () => SharePersister, latest: LatestOffsets) {
+    this.metadata = metadata
+    this.persister = persister
+    this.latest = latest
+  }
 
   async ofTopics(
     groupId: string,

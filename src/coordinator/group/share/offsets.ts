@@ -1,24 +1,24 @@
-import { type Input, ZERO_UUID } from '../../../protocol/codec/index.js'
-import { ErrorCode, errorText, KafkaError } from '../../../protocol/errors.js'
+import { type Input, ZERO_UUID } from '../../../protocol/codec/index.ts'
+import { ErrorCode, errorText, KafkaError } from '../../../protocol/errors.ts'
 import type {
   AlterShareGroupOffsetsRequest,
   AlterShareGroupOffsetsResponse,
-} from '../../../protocol/schema/alter-share-group-offsets.js'
+} from '../../../protocol/schema/alter-share-group-offsets.ts'
 import type {
   DeleteShareGroupOffsetsRequest,
   DeleteShareGroupOffsetsResponse,
-} from '../../../protocol/schema/delete-share-group-offsets.js'
-import type { CoordinatorRecord } from '../../runtime/record.js'
-import { EMPTY_OUTCOME, type Outcome } from '../../runtime/state-machine.js'
+} from '../../../protocol/schema/delete-share-group-offsets.ts'
+import type { CoordinatorRecord } from '../../runtime/record.ts'
+import { EMPTY_OUTCOME, type Outcome } from '../../runtime/state-machine.ts'
 import type {
   SharePartitionId,
   SharePersisted,
   ShareStateToInitialize,
-} from '../../share/persister.js'
-import type { GroupServices } from '../group-services.js'
-import { statePartitionsRecord } from './records.js'
-import { ShareGroup } from './share-group.js'
-import type { StateInitialization } from './state-initialization.js'
+} from '../../share/persister.ts'
+import type { GroupServices } from '../group-services.ts'
+import { statePartitionsRecord } from './records.ts'
+import { ShareGroup } from './share-group.ts'
+import type { StateInitialization } from './state-initialization.ts'
 import {
   allPartitions,
   includesAnyTopic,
@@ -27,7 +27,7 @@ import {
   type StateTopic,
   type StateTopics,
   union,
-} from './state-partitions.js'
+} from './state-partitions.ts'
 
 export type AlterOffsetsResponse = Input<typeof AlterShareGroupOffsetsResponse>
 type AlteredTopic = AlterOffsetsResponse['responses'][number]
@@ -41,10 +41,13 @@ const { NONE, UNKNOWN_TOPIC_OR_PARTITION } = ErrorCode
  * the share coordinator, so that it can be retried.
  */
 export class ShareGroupOffsets {
-  constructor(
-    private readonly services: GroupServices,
-    private readonly initialization: StateInitialization,
-  ) {}
+  private readonly services: GroupServices
+  private readonly initialization: StateInitialization
+
+  constructor(services: GroupServices, initialization: StateInitialization) {
+    this.services = services
+    this.initialization = initialization
+  }
 
   /**
    * Resets the start offsets. The group need not exist.

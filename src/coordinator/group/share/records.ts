@@ -1,4 +1,4 @@
-import type { AnyMessage } from '../../../protocol/codec/index.js'
+import type { AnyMessage } from '../../../protocol/codec/index.ts'
 import {
   ShareGroupCurrentMemberAssignmentKey,
   type ShareGroupCurrentMemberAssignmentValue,
@@ -12,12 +12,12 @@ import {
   type ShareGroupTargetAssignmentMemberValue,
   ShareGroupTargetAssignmentMetadataKey,
   type ShareGroupTargetAssignmentMetadataValue,
-} from '../../../protocol/schema/share-group-records.js'
-import type { CoordinatorRecord } from '../../runtime/record.js'
-import type { GroupMetadata } from '../group-metadata.js'
-import type { MemberAssignment } from '../modern/assignor.js'
-import type { ShareGroup, ShareGroupMember } from './share-group.js'
-import { type StatePartitions, statePartitionsValue } from './state-partitions.js'
+} from '../../../protocol/schema/share-group-records.ts'
+import type { CoordinatorRecord } from '../../runtime/record.ts'
+import type { GroupMetadata } from '../group-metadata.ts'
+import type { MemberAssignment } from '../modern/assignor.ts'
+import type { ShareGroup, ShareGroupMember } from './share-group.ts'
+import { type StatePartitions, statePartitionsValue } from './state-partitions.ts'
 
 /** The share group records (Kafka's `GroupCoordinatorRecordHelpers`). */
 

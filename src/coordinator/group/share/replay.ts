@@ -1,4 +1,4 @@
-import type { Clock } from '../../../env/time/clock.js'
+import type { Clock } from '../../../env/time/clock.ts'
 import {
   ShareGroupCurrentMemberAssignmentKey,
   ShareGroupMemberMetadataKey,
@@ -8,13 +8,13 @@ import {
   ShareGroupTargetAssignmentMemberKey,
   type ShareGroupTargetAssignmentMemberValue,
   ShareGroupTargetAssignmentMetadataKey,
-} from '../../../protocol/schema/share-group-records.js'
-import type { GroupStore } from '../group-store.js'
-import { type MemberAssignment, NO_TARGET } from '../modern/assignor.js'
-import { type ExtraRecordHandler, GroupReplay, type MemberRemoved } from '../modern/group-replay.js'
-import type { ShareGroup } from './share-group.js'
-import { withCurrentAssignment, withSubscription } from './share-group.js'
-import { statePartitionsOf } from './state-partitions.js'
+} from '../../../protocol/schema/share-group-records.ts'
+import type { GroupStore } from '../group-store.ts'
+import { type MemberAssignment, NO_TARGET } from '../modern/assignor.ts'
+import { type ExtraRecordHandler, GroupReplay, type MemberRemoved } from '../modern/group-replay.ts'
+import type { ShareGroup } from './share-group.ts'
+import { withCurrentAssignment, withSubscription } from './share-group.ts'
+import { statePartitionsOf } from './state-partitions.ts'
 
 const types = {
   group: ShareGroupMetadataKey.key,

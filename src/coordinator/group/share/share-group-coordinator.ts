@@ -1,29 +1,32 @@
-import { ErrorCode, errorText, type KafkaError } from '../../../protocol/errors.js'
-import type { AlterShareGroupOffsetsRequest } from '../../../protocol/schema/alter-share-group-offsets.js'
-import type { DeleteShareGroupOffsetsRequest } from '../../../protocol/schema/delete-share-group-offsets.js'
-import type { ShareGroupHeartbeatRequest } from '../../../protocol/schema/share-group-heartbeat.js'
-import { messageOf } from '../../response-error.js'
-import type { GroupPartitions } from '../group-partitions.js'
-import type { GroupRequestContext } from '../group-services.js'
-import { type DescribedShareGroup, shareDescribeError } from './description.js'
+import { ErrorCode, errorText, type KafkaError } from '../../../protocol/errors.ts'
+import type { AlterShareGroupOffsetsRequest } from '../../../protocol/schema/alter-share-group-offsets.ts'
+import type { DeleteShareGroupOffsetsRequest } from '../../../protocol/schema/delete-share-group-offsets.ts'
+import type { ShareGroupHeartbeatRequest } from '../../../protocol/schema/share-group-heartbeat.ts'
+import { messageOf } from '../../response-error.ts'
+import type { GroupPartitions } from '../group-partitions.ts'
+import type { GroupRequestContext } from '../group-services.ts'
+import { type DescribedShareGroup, shareDescribeError } from './description.ts'
 import {
   requireValidShareHeartbeat,
   type ShareHeartbeatResponse,
   shareHeartbeatError,
-} from './heartbeat.js'
+} from './heartbeat.ts'
 import type {
   DescribedOffsets,
   OffsetDescriptions,
   OffsetsToDescribe,
-} from './offset-descriptions.js'
-import type { AlterOffsetsResponse, DeleteOffsetsResponse } from './offsets.js'
+} from './offset-descriptions.ts'
+import type { AlterOffsetsResponse, DeleteOffsetsResponse } from './offsets.ts'
 
 /** The share group APIs (KIP-932). There is one method per API, and none of them rejects. */
 export class ShareGroupCoordinator {
-  constructor(
-    private readonly partitions: GroupPartitions,
-    private readonly descriptions: OffsetDescriptions,
-  ) {}
+  private readonly partitions: GroupPartitions
+  private readonly descriptions: OffsetDescriptions
+
+  constructor(partitions: GroupPartitions, descriptions: OffsetDescriptions) {
+    this.partitions = partitions
+    this.descriptions = descriptions
+  }
 
   heartbeat(
     context: GroupRequestContext,

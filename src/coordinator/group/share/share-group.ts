@@ -1,12 +1,12 @@
 import type {
   ShareGroupCurrentMemberAssignmentValue,
   ShareGroupMemberMetadataValue,
-} from '../../../protocol/schema/share-group-records.js'
-import { type MemberAssignment, NO_TARGET } from '../modern/assignor.js'
-import { sameSet } from '../modern/collections.js'
-import { JOINING_MEMBER_EPOCH, type SubscribingMember } from '../modern/modern-member.js'
-import { SubscribingGroup } from '../modern/subscribing-group.js'
-import { NO_STATE, type StatePartitions } from './state-partitions.js'
+} from '../../../protocol/schema/share-group-records.ts'
+import { type MemberAssignment, NO_TARGET } from '../modern/assignor.ts'
+import { sameSet } from '../modern/collections.ts'
+import { JOINING_MEMBER_EPOCH, type SubscribingMember } from '../modern/modern-member.ts'
+import { SubscribingGroup } from '../modern/subscribing-group.ts'
+import { NO_STATE, type StatePartitions } from './state-partitions.ts'
 
 /** A share group of KIP-932 (Kafka's `ShareGroup`). */
 export class ShareGroup extends SubscribingGroup<ShareGroupMember> {

@@ -1,24 +1,24 @@
-import { ErrorCode } from '../../../protocol/errors.js'
-import type { ShareGroupHeartbeatRequest } from '../../../protocol/schema/share-group-heartbeat.js'
-import type { CoordinatorRecord } from '../../runtime/record.js'
-import type { Outcome } from '../../runtime/state-machine.js'
-import type { GroupRequestContext, GroupServices } from '../group-services.js'
-import { GroupSettings } from '../modern/group-settings.js'
-import { MemberTimers } from '../modern/member-timeouts.js'
-import { LEAVING_MEMBER_EPOCH } from '../modern/modern-member.js'
-import { topicsWithout } from '../modern/subscriptions.js'
-import { type GroupKind, TargetAssignments } from '../modern/target-assignment.js'
-import { ShareGroupHeartbeat, type ShareHeartbeatResponse } from './heartbeat.js'
-import { ShareGroupOffsets } from './offsets.js'
+import { ErrorCode } from '../../../protocol/errors.ts'
+import type { ShareGroupHeartbeatRequest } from '../../../protocol/schema/share-group-heartbeat.ts'
+import type { CoordinatorRecord } from '../../runtime/record.ts'
+import type { Outcome } from '../../runtime/state-machine.ts'
+import type { GroupRequestContext, GroupServices } from '../group-services.ts'
+import { GroupSettings } from '../modern/group-settings.ts'
+import { MemberTimers } from '../modern/member-timeouts.ts'
+import { LEAVING_MEMBER_EPOCH } from '../modern/modern-member.ts'
+import { topicsWithout } from '../modern/subscriptions.ts'
+import { type GroupKind, TargetAssignments } from '../modern/target-assignment.ts'
+import { ShareGroupHeartbeat, type ShareHeartbeatResponse } from './heartbeat.ts'
+import { ShareGroupOffsets } from './offsets.ts'
 import {
   groupEpochRecord,
   memberTombstones,
   targetAssignmentMetadataRecord,
   targetAssignmentRecord,
-} from './records.js'
-import type { ShareGroup, ShareGroupMember } from './share-group.js'
-import { simpleAssignor } from './simple-assignor.js'
-import { StateInitialization } from './state-initialization.js'
+} from './records.ts'
+import type { ShareGroup, ShareGroupMember } from './share-group.ts'
+import { simpleAssignor } from './simple-assignor.ts'
+import { StateInitialization } from './state-initialization.ts'
 
 /** Handles the requests and timeouts of one partition's share groups. */
 export class ShareGroups {
@@ -26,8 +26,10 @@ export class ShareGroups {
   readonly #settings: GroupSettings
   readonly #timers: MemberTimers
   readonly #heartbeat: ShareGroupHeartbeat
+  private readonly services: GroupServices
 
-  constructor(private readonly services: GroupServices) {
+  constructor(services: GroupServices) {
+    this.services = services
     const { metadata, config, groups } = services
     this.#settings = new GroupSettings('share', metadata, config.share)
     this.#timers = new MemberTimers(services, 'share', (groupId, memberId) => {

@@ -1,5 +1,5 @@
-import { bucketsOfCapacity, bucketsOfGrownMap, inHashOrder } from '../../../protocol/java/hash.js'
-import { uuidHashCode } from '../../../protocol/java/uuid.js'
+import { bucketsOfCapacity, bucketsOfGrownMap, inHashOrder } from '../../../protocol/java/hash.ts'
+import { uuidHashCode } from '../../../protocol/java/uuid.ts'
 import {
   type GroupAssignment,
   type GroupSpec,
@@ -7,7 +7,7 @@ import {
   type PartitionAssignor,
   PartitionAssignorError,
   type SubscribedTopicDescriber,
-} from '../modern/assignor.js'
+} from '../modern/assignor.ts'
 
 /**
  * Balances partitions per member and members per partition, moving as few as possible (Kafka's
@@ -69,8 +69,11 @@ function assignablePartitions(
 /** A member's assignment, copied on first write. */
 class Share {
   #changed: Map<string, Set<number>> | undefined
+  private readonly old: MemberAssignment
 
-  constructor(private readonly old: MemberAssignment) {}
+  constructor(old: MemberAssignment) {
+    this.old = old
+  }
 
   get assignment(): MemberAssignment {
     return this.#changed ?? this.old
@@ -133,6 +136,11 @@ class PartitionDistributor {
   readonly #sharing: number
   /** The target number of partitions per member. Zero for members not in the map. */
   readonly #quotas = new Map<number, number>()
+  private readonly shares: readonly MemberShare[]
+  private readonly members: readonly number[]
+  private readonly topicIds: ReadonlySet<string>
+  private readonly partitions: readonly TopicIdPartition[]
+  private readonly hashOf: (partition: TopicIdPartition) => number
 
   /**
    * @param shares the assignments of all members of the group
@@ -142,12 +150,17 @@ class PartitionDistributor {
    * @param hashOf the hash code by which Kafka's maps order the partitions
    */
   constructor(
-    private readonly shares: readonly MemberShare[],
-    private readonly members: readonly number[],
-    private readonly topicIds: ReadonlySet<string>,
-    private readonly partitions: readonly TopicIdPartition[],
-    private readonly hashOf: (partition: TopicIdPartition) => number,
+    shares: readonly MemberShare[],
+    members: readonly number[],
+    topicIds: ReadonlySet<string>,
+    partitions: readonly TopicIdPartition[],
+    hashOf: (partition: TopicIdPartition) => number,
   ) {
+    this.shares = shares
+    this.members = members
+    this.topicIds = topicIds
+    this.partitions = partitions
+    this.hashOf = hashOf
     const { length } = partitions
     this.#sharing = length === 0 ? 0 : Math.ceil(members.length / length)
     const average = (this.#sharing * length) / members.length

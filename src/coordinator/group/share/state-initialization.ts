@@ -1,16 +1,16 @@
-import { failureFields } from '../../../network/failure-fields.js'
-import { ErrorCode, errorName } from '../../../protocol/errors.js'
-import type { CoordinatorRecord } from '../../runtime/record.js'
-import { EMPTY_OUTCOME, type Outcome } from '../../runtime/state-machine.js'
+import { failureFields } from '../../../network/failure-fields.ts'
+import { ErrorCode, errorName } from '../../../protocol/errors.ts'
+import type { CoordinatorRecord } from '../../runtime/record.ts'
+import { EMPTY_OUTCOME, type Outcome } from '../../runtime/state-machine.ts'
 import {
   NO_START_OFFSET,
   type SharePartitionId,
   type SharePersisted,
   type ShareStateToInitialize,
-} from '../../share/persister.js'
-import type { GroupServices } from '../group-services.js'
-import { statePartitionsRecord } from './records.js'
-import type { ShareGroup } from './share-group.js'
+} from '../../share/persister.ts'
+import type { GroupServices } from '../group-services.ts'
+import { statePartitionsRecord } from './records.ts'
+import type { ShareGroup } from './share-group.ts'
 import {
   partitionsIn,
   type StateTopic,
@@ -19,7 +19,7 @@ import {
   uninitialized,
   union,
   without,
-} from './state-partitions.js'
+} from './state-partitions.ts'
 
 /**
  * Returns the initial state of partitions. The group's reset policy applies to a new topic. Partitions that
@@ -40,7 +40,11 @@ export function partitionsToInitialize(
 
 /** Initializes share state at the share coordinator before partitions are assigned to members. */
 export class StateInitialization {
-  constructor(private readonly services: GroupServices) {}
+  private readonly services: GroupServices
+
+  constructor(services: GroupServices) {
+    this.services = services
+  }
 
   /** Returns the partitions of these topics that need initialization. */
   missing(group: ShareGroup, topicNames: Iterable<string>): StateTopics {

@@ -1,6 +1,6 @@
-import type { ShareGroupStatePartitionMetadataValue } from '../../../protocol/schema/share-group-records.js'
-import type { SharePartitionId } from '../../share/persister.js'
-import type { GroupMetadata } from '../group-metadata.js'
+import type { ShareGroupStatePartitionMetadataValue } from '../../../protocol/schema/share-group-records.ts'
+import type { SharePartitionId } from '../../share/persister.ts'
+import type { GroupMetadata } from '../group-metadata.ts'
 
 /** The partitions of one topic that have or will have share state. */
 export interface StateTopic {

@@ -1,6 +1,6 @@
-import { ErrorCode, KafkaError } from '../../../protocol/errors.js'
-import { textsInHashOrder } from '../../../protocol/java/hash.js'
-import { PriorityQueue } from '../../../protocol/java/priority-queue.js'
+import { ErrorCode, KafkaError } from '../../../protocol/errors.ts'
+import { textsInHashOrder } from '../../../protocol/java/hash.ts'
+import { PriorityQueue } from '../../../protocol/java/priority-queue.ts'
 import {
   type ConfiguredSubtopology,
   type ConfiguredTopology,
@@ -11,7 +11,7 @@ import {
   type Subtopology,
   type TopologyProblem,
   topicsReadBy,
-} from './topology.js'
+} from './topology.ts'
 
 /**
  * @throws KafkaError STREAMS_INVALID_TOPOLOGY or UNKNOWN_SERVER_ERROR if the topology itself is
@@ -339,8 +339,11 @@ export type PartitionsOf = (topic: string) => number | undefined
 class PartitionCounts {
   /** The computed counts of internal topics, whether or not they exist. */
   readonly decided = new Map<string, number>()
+  private readonly existing: PartitionsOf
 
-  constructor(private readonly existing: PartitionsOf) {}
+  constructor(existing: PartitionsOf) {
+    this.existing = existing
+  }
 
   /** Prefers the count of an existing topic to the computed one. */
   of(topic: string): number {
@@ -362,9 +365,11 @@ function summarizeTopics(topics: readonly string[]): string {
  */
 class TopicConfigurationError extends Error {
   override name = 'TopicConfigurationError'
+  readonly problem: TopologyProblem
 
-  constructor(readonly problem: TopologyProblem) {
+  constructor(problem: TopologyProblem) {
     super(problem.detail)
+    this.problem = problem
   }
 }
 

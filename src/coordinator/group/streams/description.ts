@@ -1,11 +1,11 @@
-import type { Input } from '../../../protocol/codec/index.js'
-import { ErrorCode } from '../../../protocol/errors.js'
-import type { StreamsGroupDescribeResponse } from '../../../protocol/schema/streams-group-describe.js'
-import { stickyTaskAssignor } from './sticky-task-assignor.js'
-import type { StreamsGroup } from './streams-group.js'
-import type { StreamsGroupMember } from './streams-group-member.js'
-import { taskFields } from './tasks.js'
-import { describeTopology } from './topology.js'
+import type { Input } from '../../../protocol/codec/index.ts'
+import { ErrorCode } from '../../../protocol/errors.ts'
+import type { StreamsGroupDescribeResponse } from '../../../protocol/schema/streams-group-describe.ts'
+import { stickyTaskAssignor } from './sticky-task-assignor.ts'
+import type { StreamsGroup } from './streams-group.ts'
+import type { StreamsGroupMember } from './streams-group-member.ts'
+import { taskFields } from './tasks.ts'
+import { describeTopology } from './topology.ts'
 
 export type DescribedStreamsGroup = Input<typeof StreamsGroupDescribeResponse>['groups'][number]
 type DescribedMember = DescribedStreamsGroup['members'][number]

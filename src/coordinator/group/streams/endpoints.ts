@@ -1,9 +1,9 @@
-import { ErrorCode, KafkaError } from '../../../protocol/errors.js'
-import type { GroupMetadata } from '../group-metadata.js'
-import type { EpochAssignment } from '../modern/current-assignment.js'
-import type { EndpointPartitions, StreamsGroup } from './streams-group.js'
-import type { StreamsGroupMember } from './streams-group-member.js'
-import { topicsReadBy } from './topology.js'
+import { ErrorCode, KafkaError } from '../../../protocol/errors.ts'
+import type { GroupMetadata } from '../group-metadata.ts'
+import type { EpochAssignment } from '../modern/current-assignment.ts'
+import type { EndpointPartitions, StreamsGroup } from './streams-group.ts'
+import type { StreamsGroupMember } from './streams-group-member.ts'
+import { topicsReadBy } from './topology.ts'
 
 type PartitionsByEndpoint = EndpointPartitions[]
 type TopicPartitions = EndpointPartitions['activePartitions']

@@ -1,7 +1,7 @@
-import { ErrorCode, KafkaError } from '../../../protocol/errors.js'
-import type { StreamsGroupHeartbeatRequest } from '../../../protocol/schema/streams-group-heartbeat.js'
-import { JOINING_MEMBER_EPOCH, LEAVING_STATIC_MEMBER_EPOCH } from '../modern/modern-member.js'
-import { invalidRequest, requireNotBlank } from '../modern/request-validation.js'
+import { ErrorCode, KafkaError } from '../../../protocol/errors.ts'
+import type { StreamsGroupHeartbeatRequest } from '../../../protocol/schema/streams-group-heartbeat.ts'
+import { JOINING_MEMBER_EPOCH, LEAVING_STATIC_MEMBER_EPOCH } from '../modern/modern-member.ts'
+import { invalidRequest, requireNotBlank } from '../modern/request-validation.ts'
 
 const UNCHANGED = -1
 

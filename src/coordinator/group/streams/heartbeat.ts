@@ -1,28 +1,28 @@
-import type { Input } from '../../../protocol/codec/index.js'
-import { ErrorCode, type KafkaError } from '../../../protocol/errors.js'
+import type { Input } from '../../../protocol/codec/index.ts'
+import { ErrorCode, type KafkaError } from '../../../protocol/errors.ts'
 import type {
   StreamsGroupHeartbeatRequest,
   StreamsGroupHeartbeatResponse,
-} from '../../../protocol/schema/streams-group-heartbeat.js'
-import { messageOf } from '../../response-error.js'
-import type { CoordinatorRecord } from '../../runtime/record.js'
-import type { Outcome } from '../../runtime/state-machine.js'
-import { groupTombstone } from '../group-records.js'
-import type { GroupRequestContext, GroupServices } from '../group-services.js'
-import type { MemberTimeouts } from '../modern/member-timeouts.js'
-import { requireCapacity } from '../modern/modern-group.js'
-import { JOINING_MEMBER_EPOCH } from '../modern/modern-member.js'
-import { partitionsByEndpoint } from './endpoints.js'
-import { hasOtherTasks, requireTasks, resolveMember, tasksOf, updatedMember } from './membership.js'
-import { reconcileTasks } from './reconciliation.js'
+} from '../../../protocol/schema/streams-group-heartbeat.ts'
+import { messageOf } from '../../response-error.ts'
+import type { CoordinatorRecord } from '../../runtime/record.ts'
+import type { Outcome } from '../../runtime/state-machine.ts'
+import { groupTombstone } from '../group-records.ts'
+import type { GroupRequestContext, GroupServices } from '../group-services.ts'
+import type { MemberTimeouts } from '../modern/member-timeouts.ts'
+import { requireCapacity } from '../modern/modern-group.ts'
+import { JOINING_MEMBER_EPOCH } from '../modern/modern-member.ts'
+import { partitionsByEndpoint } from './endpoints.ts'
+import { hasOtherTasks, requireTasks, resolveMember, tasksOf, updatedMember } from './membership.ts'
+import { reconcileTasks } from './reconciliation.ts'
 import {
   currentAssignmentRecord,
   groupEpochRecord,
   memberMetadataRecord,
   topologyRecord,
-} from './records.js'
-import { requiredTagsOf, type StreamsSettings } from './settings.js'
-import { StreamsGroup } from './streams-group.js'
+} from './records.ts'
+import { requiredTagsOf, type StreamsSettings } from './settings.ts'
+import { StreamsGroup } from './streams-group.ts'
 import {
   type StreamsGroupMember,
   sameEndpoint,
@@ -30,12 +30,12 @@ import {
   samePlacement,
   sameProgress,
   sameTasks,
-} from './streams-group-member.js'
-import type { AssignedEpoch, MemberUpdate, StreamsTargets, TaskTarget } from './targets.js'
-import { updatedOffsets } from './task-offsets.js'
-import { type Tasks, taskFields } from './tasks.js'
-import { type InternalTopic, StreamsStatus, type StreamsTopology } from './topology.js'
-import { type CurrentTopology, currentTopology, topologyAfter } from './topology-updates.js'
+} from './streams-group-member.ts'
+import type { AssignedEpoch, MemberUpdate, StreamsTargets, TaskTarget } from './targets.ts'
+import { updatedOffsets } from './task-offsets.ts'
+import { type Tasks, taskFields } from './tasks.ts'
+import { type InternalTopic, StreamsStatus, type StreamsTopology } from './topology.ts'
+import { type CurrentTopology, currentTopology, topologyAfter } from './topology-updates.ts'
 
 export type StreamsHeartbeatResponse = Input<typeof StreamsGroupHeartbeatResponse>
 type Statuses = NonNullable<StreamsHeartbeatResponse['status']>
@@ -55,12 +55,22 @@ const VERSION_WITH_MISSING_TAGS = 1
  * `GroupMetadataManager.streamsGroupHeartbeat`).
  */
 export class StreamsGroupHeartbeat {
+  private readonly services: GroupServices
+  private readonly settings: StreamsSettings
+  private readonly targets: StreamsTargets
+  private readonly timeouts: MemberTimeouts<StreamsGroupMember>
+
   constructor(
-    private readonly services: GroupServices,
-    private readonly settings: StreamsSettings,
-    private readonly targets: StreamsTargets,
-    private readonly timeouts: MemberTimeouts<StreamsGroupMember>,
-  ) {}
+    services: GroupServices,
+    settings: StreamsSettings,
+    targets: StreamsTargets,
+    timeouts: MemberTimeouts<StreamsGroupMember>,
+  ) {
+    this.services = services
+    this.settings = settings
+    this.targets = targets
+    this.timeouts = timeouts
+  }
 
   /** @throws KafkaError the error for the response */
   run(

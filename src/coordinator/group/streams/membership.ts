@@ -1,20 +1,20 @@
-import { ErrorCode, KafkaError } from '../../../protocol/errors.js'
-import type { StreamsGroupHeartbeatRequest } from '../../../protocol/schema/streams-group-heartbeat.js'
-import type { CoordinatorRecord } from '../../runtime/record.js'
-import type { GroupRequestContext } from '../group-services.js'
-import type { EpochAssignment } from '../modern/current-assignment.js'
-import { JOINING_MEMBER_EPOCH, requireReleased } from '../modern/modern-member.js'
-import { invalidRequest } from '../modern/request-validation.js'
+import { ErrorCode, KafkaError } from '../../../protocol/errors.ts'
+import type { StreamsGroupHeartbeatRequest } from '../../../protocol/schema/streams-group-heartbeat.ts'
+import type { CoordinatorRecord } from '../../runtime/record.ts'
+import type { GroupRequestContext } from '../group-services.ts'
+import type { EpochAssignment } from '../modern/current-assignment.ts'
+import { JOINING_MEMBER_EPOCH, requireReleased } from '../modern/modern-member.ts'
+import { invalidRequest } from '../modern/request-validation.ts'
 import {
   currentAssignmentRecord,
   memberMetadataRecord,
   memberTombstones,
   targetAssignmentRecord,
-} from './records.js'
-import type { StreamsGroup } from './streams-group.js'
-import { type StreamsGroupMember, tagsOf } from './streams-group-member.js'
-import { type TaskIds, type Tasks, taskIdsOf } from './tasks.js'
-import type { ConfiguredTopology } from './topology.js'
+} from './records.ts'
+import type { StreamsGroup } from './streams-group.ts'
+import { type StreamsGroupMember, tagsOf } from './streams-group-member.ts'
+import { type TaskIds, type Tasks, taskIdsOf } from './tasks.ts'
+import type { ConfiguredTopology } from './topology.ts'
 
 /** The `rebalanceTimeoutMs` that means "same as in the previous heartbeat". */
 const UNCHANGED = -1

@@ -1,19 +1,19 @@
-import { ErrorCode, KafkaError } from '../../../protocol/errors.js'
+import { ErrorCode, KafkaError } from '../../../protocol/errors.ts'
 import {
   assigned,
   differences,
   type EpochAssignment,
   MemberState,
   NO_PARTITIONS,
-} from '../modern/current-assignment.js'
+} from '../modern/current-assignment.ts'
 import {
   type CurrentTasks,
   NO_CURRENT_TASKS,
   type StreamsGroupMember,
   withProgress,
-} from './streams-group-member.js'
-import type { TaskOwners } from './task-owners.js'
-import type { Tasks } from './tasks.js'
+} from './streams-group-member.ts'
+import type { TaskOwners } from './task-owners.ts'
+import type { Tasks } from './tasks.ts'
 
 export interface TaskReconciliation {
   readonly targetEpoch: number

@@ -1,4 +1,4 @@
-import type { AnyMessage } from '../../../protocol/codec/index.js'
+import type { AnyMessage } from '../../../protocol/codec/index.ts'
 import {
   StreamsGroupCurrentMemberAssignmentKey,
   type StreamsGroupCurrentMemberAssignmentValue,
@@ -11,14 +11,14 @@ import {
   StreamsGroupTargetAssignmentMetadataKey,
   type StreamsGroupTargetAssignmentMetadataValue,
   StreamsGroupTopologyKey,
-} from '../../../protocol/schema/streams-group-records.js'
-import type { CoordinatorRecord } from '../../runtime/record.js'
-import type { EpochAssignment } from '../modern/current-assignment.js'
-import type { StreamsGroup } from './streams-group.js'
-import { type StreamsGroupMember, stateValue } from './streams-group-member.js'
-import type { Tasks } from './tasks.js'
-import { taskFields, taskLists } from './tasks.js'
-import type { StreamsTopology } from './topology.js'
+} from '../../../protocol/schema/streams-group-records.ts'
+import type { CoordinatorRecord } from '../../runtime/record.ts'
+import type { EpochAssignment } from '../modern/current-assignment.ts'
+import type { StreamsGroup } from './streams-group.ts'
+import { type StreamsGroupMember, stateValue } from './streams-group-member.ts'
+import type { Tasks } from './tasks.ts'
+import { taskFields, taskLists } from './tasks.ts'
+import type { StreamsTopology } from './topology.ts'
 
 /** The streams group records (Kafka's `StreamsCoordinatorRecordHelpers`). */
 

@@ -1,4 +1,4 @@
-import { textsInHashOrder } from '../../../protocol/java/hash.js'
+import { textsInHashOrder } from '../../../protocol/java/hash.ts'
 import {
   StreamsGroupCurrentMemberAssignmentKey,
   StreamsGroupMemberMetadataKey,
@@ -9,12 +9,12 @@ import {
   StreamsGroupTargetAssignmentMetadataKey,
   StreamsGroupTopologyKey,
   type StreamsGroupTopologyValue,
-} from '../../../protocol/schema/streams-group-records.js'
-import type { GroupStore } from '../group-store.js'
-import { type ExtraRecordHandler, GroupReplay, type MemberRemoved } from '../modern/group-replay.js'
-import type { StreamsGroup } from './streams-group.js'
-import { NO_CURRENT_TASKS, tagsOf, withCurrentTasks, withMetadata } from './streams-group-member.js'
-import { type TaskIds, taskIdsOf } from './tasks.js'
+} from '../../../protocol/schema/streams-group-records.ts'
+import type { GroupStore } from '../group-store.ts'
+import { type ExtraRecordHandler, GroupReplay, type MemberRemoved } from '../modern/group-replay.ts'
+import type { StreamsGroup } from './streams-group.ts'
+import { NO_CURRENT_TASKS, tagsOf, withCurrentTasks, withMetadata } from './streams-group-member.ts'
+import { type TaskIds, taskIdsOf } from './tasks.ts'
 
 const types = {
   group: StreamsGroupMetadataKey.key,

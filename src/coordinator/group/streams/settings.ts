@@ -1,6 +1,6 @@
-import type { GroupCoordinatorConfig } from '../group-config.js'
-import type { GroupMetadata } from '../group-metadata.js'
-import { GroupSettings } from '../modern/group-settings.js'
+import type { GroupCoordinatorConfig } from '../group-config.ts'
+import type { GroupMetadata } from '../group-metadata.ts'
+import { GroupSettings } from '../modern/group-settings.ts'
 
 /** The config for the number of standby replicas per stateful task. */
 const STANDBY_REPLICAS = 'num.standby.replicas'
@@ -9,11 +9,11 @@ const RACK_AWARE_TAGS = 'rack.aware.assignment.tags'
 
 /** The additional configs of streams groups. */
 export class StreamsSettings extends GroupSettings {
-  constructor(
-    metadata: GroupMetadata,
-    private readonly defaults: GroupCoordinatorConfig['streams'],
-  ) {
+  private readonly defaults: GroupCoordinatorConfig['streams']
+
+  constructor(metadata: GroupMetadata, defaults: GroupCoordinatorConfig['streams']) {
     super('streams', metadata, defaults)
+    this.defaults = defaults
   }
 
   /** Returns the time to wait for more members before the first assignment. */

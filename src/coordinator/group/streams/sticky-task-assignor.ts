@@ -3,16 +3,16 @@ import {
   bucketsOfGrownMap,
   inHashOrder,
   javaHashCode,
-} from '../../../protocol/java/hash.js'
-import { PriorityQueue } from '../../../protocol/java/priority-queue.js'
+} from '../../../protocol/java/hash.ts'
+import { PriorityQueue } from '../../../protocol/java/priority-queue.ts'
 import {
   type TaskAssignor,
   TaskAssignorError,
   type TaskGroup,
   type TaskMember,
   type TaskSubtopology,
-} from './task-assignor.js'
-import { NO_TASK_IDS, type Tasks } from './tasks.js'
+} from './task-assignor.ts'
+import { NO_TASK_IDS, type Tasks } from './tasks.ts'
 
 /**
  * Keeps tasks with their members as far as balance allows (Kafka's `StickyTaskAssignor`). A task
@@ -358,11 +358,12 @@ class Process {
  */
 class Quota {
   perMember: number
+  private tasks: number
+  private members: number
 
-  constructor(
-    private tasks: number,
-    private members: number,
-  ) {
+  constructor(tasks: number, members: number) {
+    this.tasks = tasks
+    this.members = members
     this.perMember = share(tasks, members)
   }
 

@@ -1,15 +1,19 @@
-import { ErrorCode } from '../../../protocol/errors.js'
-import type { StreamsGroupHeartbeatRequest } from '../../../protocol/schema/streams-group-heartbeat.js'
-import { messageOf } from '../../response-error.js'
-import type { GroupPartitions } from '../group-partitions.js'
-import type { GroupRequestContext } from '../group-services.js'
-import { type DescribedStreamsGroup, streamsDescribeError } from './description.js'
-import { type StreamsHeartbeat, streamsHeartbeatError } from './heartbeat.js'
-import { requireValidStreamsHeartbeat } from './heartbeat-validation.js'
+import { ErrorCode } from '../../../protocol/errors.ts'
+import type { StreamsGroupHeartbeatRequest } from '../../../protocol/schema/streams-group-heartbeat.ts'
+import { messageOf } from '../../response-error.ts'
+import type { GroupPartitions } from '../group-partitions.ts'
+import type { GroupRequestContext } from '../group-services.ts'
+import { type DescribedStreamsGroup, streamsDescribeError } from './description.ts'
+import { type StreamsHeartbeat, streamsHeartbeatError } from './heartbeat.ts'
+import { requireValidStreamsHeartbeat } from './heartbeat-validation.ts'
 
 /** The streams group APIs (KIP-1071). There is one method per API, and none of them rejects. */
 export class StreamsGroupCoordinator {
-  constructor(private readonly partitions: GroupPartitions) {}
+  private readonly partitions: GroupPartitions
+
+  constructor(partitions: GroupPartitions) {
+    this.partitions = partitions
+  }
 
   /** @param request the client must be authorized to describe the topics in it */
   async heartbeat(

@@ -1,14 +1,14 @@
 import type {
   StreamsGroupCurrentMemberAssignmentValue,
   StreamsGroupMemberMetadataValue,
-} from '../../../protocol/schema/streams-group-records.js'
+} from '../../../protocol/schema/streams-group-records.ts'
 import {
   type EpochAssignment,
   MemberState,
   NO_PARTITIONS,
   sameAssignment,
-} from '../modern/current-assignment.js'
-import { JOINING_MEMBER_EPOCH, type ModernMember } from '../modern/modern-member.js'
+} from '../modern/current-assignment.ts'
+import { JOINING_MEMBER_EPOCH, type ModernMember } from '../modern/modern-member.ts'
 
 /** The endpoint for querying a member's state (`application.server`). */
 export type Endpoint = NonNullable<StreamsGroupMemberMetadataValue['userEndpoint']>

@@ -1,16 +1,16 @@
-import type { StreamsGroupHeartbeatResponse } from '../../../protocol/schema/streams-group-heartbeat.js'
-import { ModernGroup } from '../modern/modern-group.js'
-import type { CommitRules } from '../modern/offset-validation.js'
-import { isReconciledTo, newMember, type StreamsGroupMember } from './streams-group-member.js'
-import { NO_TASK_OFFSETS, type TaskOffsets } from './task-offsets.js'
-import { TaskOwners } from './task-owners.js'
-import { NO_TASKS, type Tasks } from './tasks.js'
+import type { StreamsGroupHeartbeatResponse } from '../../../protocol/schema/streams-group-heartbeat.ts'
+import { ModernGroup } from '../modern/modern-group.ts'
+import type { CommitRules } from '../modern/offset-validation.ts'
+import { isReconciledTo, newMember, type StreamsGroupMember } from './streams-group-member.ts'
+import { NO_TASK_OFFSETS, type TaskOffsets } from './task-offsets.ts'
+import { TaskOwners } from './task-owners.ts'
+import { NO_TASKS, type Tasks } from './tasks.ts'
 import {
   type ConfiguredTopology,
   requiredTopics,
   type StreamsTopology,
   topicsReadBy,
-} from './topology.js'
+} from './topology.ts'
 
 /** A member's endpoint and the partitions that can be queried there. */
 export type EndpointPartitions = NonNullable<

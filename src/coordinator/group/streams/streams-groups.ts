@@ -1,29 +1,31 @@
-import type { StreamsGroupHeartbeatRequest } from '../../../protocol/schema/streams-group-heartbeat.js'
-import type { CoordinatorRecord } from '../../runtime/record.js'
-import type { Outcome } from '../../runtime/state-machine.js'
-import type { GroupRequestContext, GroupServices } from '../group-services.js'
-import { atEpoch } from '../modern/current-assignment.js'
-import { MemberTimeouts } from '../modern/member-timeouts.js'
-import { LEAVING_MEMBER_EPOCH, LEAVING_STATIC_MEMBER_EPOCH } from '../modern/modern-member.js'
-import { StreamsGroupHeartbeat, type StreamsHeartbeat, streamsLeaveResponse } from './heartbeat.js'
-import { requestingMember } from './membership.js'
+import type { StreamsGroupHeartbeatRequest } from '../../../protocol/schema/streams-group-heartbeat.ts'
+import type { CoordinatorRecord } from '../../runtime/record.ts'
+import type { Outcome } from '../../runtime/state-machine.ts'
+import type { GroupRequestContext, GroupServices } from '../group-services.ts'
+import { atEpoch } from '../modern/current-assignment.ts'
+import { MemberTimeouts } from '../modern/member-timeouts.ts'
+import { LEAVING_MEMBER_EPOCH, LEAVING_STATIC_MEMBER_EPOCH } from '../modern/modern-member.ts'
+import { StreamsGroupHeartbeat, type StreamsHeartbeat, streamsLeaveResponse } from './heartbeat.ts'
+import { requestingMember } from './membership.ts'
 import {
   currentAssignmentRecord,
   groupEpochRecord,
   memberTombstones,
   targetAssignmentMetadataRecord,
-} from './records.js'
-import { StreamsSettings } from './settings.js'
-import type { StreamsGroup } from './streams-group.js'
-import { NO_CURRENT_TASKS, type StreamsGroupMember } from './streams-group-member.js'
-import { StreamsTargets } from './targets.js'
+} from './records.ts'
+import { StreamsSettings } from './settings.ts'
+import type { StreamsGroup } from './streams-group.ts'
+import { NO_CURRENT_TASKS, type StreamsGroupMember } from './streams-group-member.ts'
+import { StreamsTargets } from './targets.ts'
 
 /** Handles the requests and timeouts of one partition's streams groups. */
 export class StreamsGroups {
   readonly timeouts: MemberTimeouts<StreamsGroupMember>
   readonly #heartbeat: StreamsGroupHeartbeat
+  private readonly services: GroupServices
 
-  constructor(private readonly services: GroupServices) {
+  constructor(services: GroupServices) {
+    this.services = services
     const { metadata, config, groups } = services
     const settings = new StreamsSettings(metadata, config.streams)
     this.timeouts = new MemberTimeouts(services, settings, {

@@ -1,21 +1,21 @@
-import type { CoordinatorRecord } from '../../runtime/record.js'
-import type { TimerId } from '../../runtime/state-machine.js'
-import type { GroupServices } from '../group-services.js'
+import type { CoordinatorRecord } from '../../runtime/record.ts'
+import type { TimerId } from '../../runtime/state-machine.ts'
+import type { GroupServices } from '../group-services.ts'
 import {
   mayAssign,
   newTargetRecords,
   runAssignor,
   sameTarget,
-} from '../modern/target-assignment.js'
-import { targetAssignmentMetadataRecord, targetAssignmentRecord } from './records.js'
-import { type StreamsSettings, standbyReplicasOf } from './settings.js'
-import { stickyTaskAssignor } from './sticky-task-assignor.js'
-import type { StreamsGroup } from './streams-group.js'
-import type { StreamsGroupMember } from './streams-group-member.js'
-import type { TaskGroup, TaskMember } from './task-assignor.js'
-import type { TaskOffsets } from './task-offsets.js'
-import { NO_TASKS, type Tasks } from './tasks.js'
-import type { ConfiguredTopology } from './topology.js'
+} from '../modern/target-assignment.ts'
+import { targetAssignmentMetadataRecord, targetAssignmentRecord } from './records.ts'
+import { type StreamsSettings, standbyReplicasOf } from './settings.ts'
+import { stickyTaskAssignor } from './sticky-task-assignor.ts'
+import type { StreamsGroup } from './streams-group.ts'
+import type { StreamsGroupMember } from './streams-group-member.ts'
+import type { TaskGroup, TaskMember } from './task-assignor.ts'
+import type { TaskOffsets } from './task-offsets.ts'
+import { NO_TASKS, type Tasks } from './tasks.ts'
+import type { ConfiguredTopology } from './topology.ts'
 
 /** The inputs of an assignment. */
 export interface AssignedEpoch {
@@ -45,10 +45,16 @@ const RECORDS = { targetAssignmentRecord, targetAssignmentMetadataRecord }
  * `GroupMetadataManager.maybeUpdateStreamsTargetAssignment`).
  */
 export class StreamsTargets {
+  private readonly services: Pick<GroupServices, 'clocks' | 'context' | 'logger'>
+  private readonly settings: StreamsSettings
+
   constructor(
-    private readonly services: Pick<GroupServices, 'clocks' | 'context' | 'logger'>,
-    private readonly settings: StreamsSettings,
-  ) {}
+    services: Pick<GroupServices, 'clocks' | 'context' | 'logger'>,
+    settings: StreamsSettings,
+  ) {
+    this.services = services
+    this.settings = settings
+  }
 
   /** Starts the initial rebalance delay, since the first members usually start together. */
   delay({ groupId }: StreamsGroup, assign: () => readonly CoordinatorRecord[]): void {

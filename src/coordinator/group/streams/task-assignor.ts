@@ -1,6 +1,6 @@
-import { PartitionAssignorError } from '../modern/assignor.js'
-import type { TaskOffset } from './task-offsets.js'
-import type { Partitions, Tasks } from './tasks.js'
+import { PartitionAssignorError } from '../modern/assignor.ts'
+import type { TaskOffset } from './task-offsets.ts'
+import type { Partitions, Tasks } from './tasks.ts'
 
 /** A member as an assignor sees it (Kafka's `MemberAssignmentState`). */
 export interface TaskMember {

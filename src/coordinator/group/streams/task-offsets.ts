@@ -1,5 +1,5 @@
-import type { StreamsGroupHeartbeatRequest } from '../../../protocol/schema/streams-group-heartbeat.js'
-import { invalidRequest } from '../modern/request-validation.js'
+import type { StreamsGroupHeartbeatRequest } from '../../../protocol/schema/streams-group-heartbeat.ts'
+import { invalidRequest } from '../modern/request-validation.ts'
 
 /** The sum of a task's changelog offsets, which shows how much of its state a member has. */
 export type TaskOffset = NonNullable<StreamsGroupHeartbeatRequest['taskOffsets']>[number]

@@ -1,5 +1,5 @@
-import type { EpochAssignment } from '../modern/current-assignment.js'
-import type { StreamsGroupMember } from './streams-group-member.js'
+import type { EpochAssignment } from '../modern/current-assignment.ts'
+import type { StreamsGroupMember } from './streams-group-member.ts'
 
 /** Values by subtopology id and partition. */
 type ByTask<Value> = Map<string, Map<number, Value>>

@@ -1,11 +1,11 @@
-import { isDeepStrictEqual } from '../../../env/values.js'
-import { ErrorCode, KafkaError } from '../../../protocol/errors.js'
-import type { GroupServices } from '../group-services.js'
-import { invalidRequest } from '../modern/request-validation.js'
-import { configureTopology } from './configure-topology.js'
-import type { StreamsGroup } from './streams-group.js'
-import type { ConfiguredTopology, StreamsTopology } from './topology.js'
-import { requiredTopics } from './topology.js'
+import { isDeepStrictEqual } from '../../../env/values.ts'
+import { ErrorCode, KafkaError } from '../../../protocol/errors.ts'
+import type { GroupServices } from '../group-services.ts'
+import { invalidRequest } from '../modern/request-validation.ts'
+import { configureTopology } from './configure-topology.ts'
+import type { StreamsGroup } from './streams-group.ts'
+import type { ConfiguredTopology, StreamsTopology } from './topology.ts'
+import { requiredTopics } from './topology.ts'
 
 /** A group's topology, configured for the current topics. */
 export interface CurrentTopology {

@@ -1,7 +1,7 @@
-import { textsInHashOrder } from '../../../protocol/java/hash.js'
-import type { StreamsGroupDescribeResponse } from '../../../protocol/schema/streams-group-describe.js'
-import type { StreamsGroupTopologyValue } from '../../../protocol/schema/streams-group-records.js'
-import type { TaskSubtopology } from './task-assignor.js'
+import { textsInHashOrder } from '../../../protocol/java/hash.ts'
+import type { StreamsGroupDescribeResponse } from '../../../protocol/schema/streams-group-describe.ts'
+import type { StreamsGroupTopologyValue } from '../../../protocol/schema/streams-group-records.ts'
+import type { TaskSubtopology } from './task-assignor.ts'
 
 /** A topology as members declare it and as its record stores it. */
 export type StreamsTopology = StreamsGroupTopologyValue

@@ -1,5 +1,5 @@
-import type * as Node from '../../disk/absolute-path.js'
-import { unavailable } from '../unavailable.js'
+import type * as Node from '../../disk/absolute-path.ts'
+import { unavailable } from '../unavailable.ts'
 
 const missing = unavailable('The file system')
 

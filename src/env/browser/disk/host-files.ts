@@ -1,5 +1,5 @@
-import type * as Node from '../../disk/host-files.js'
-import { unavailable } from '../unavailable.js'
+import type * as Node from '../../disk/host-files.ts'
+import { unavailable } from '../unavailable.ts'
 
 const missing = unavailable('The file system')
 

@@ -1,5 +1,5 @@
-import type * as Node from '../../disk/host-paths.js'
-import { unavailable } from '../unavailable.js'
+import type * as Node from '../../disk/host-paths.ts'
+import { unavailable } from '../unavailable.ts'
 
 const missing = unavailable('The file system')
 

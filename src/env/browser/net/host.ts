@@ -1,5 +1,5 @@
-import type * as Node from '../../net/host.js'
-import { unavailable } from '../unavailable.js'
+import type * as Node from '../../net/host.ts'
+import { unavailable } from '../unavailable.ts'
 
 const missing = unavailable('Measuring CPU and memory usage')
 

@@ -1,7 +1,7 @@
-import type { HttpHandler } from '../../net/http.js'
-import type * as Node from '../../net/node-http.js'
-import { unavailable } from '../unavailable.js'
-import { systemNetwork } from './node-network.js'
+import type { HttpHandler } from '../../net/http.ts'
+import type * as Node from '../../net/node-http.ts'
+import { unavailable } from '../unavailable.ts'
+import { systemNetwork } from './node-network.ts'
 
 const servers = new Map<number, () => Promise<HttpHandler>>()
 

@@ -1,8 +1,8 @@
-import { MemoryNetwork } from '../../net/memory-network.js'
-import { NetworkError } from '../../net/network.js'
-import type * as Node from '../../net/node-network.js'
-import { systemClock } from '../../time/clock.js'
-import { unavailable } from '../unavailable.js'
+import { MemoryNetwork } from '../../net/memory-network.ts'
+import { NetworkError } from '../../net/network.ts'
+import type * as Node from '../../net/node-network.ts'
+import { systemClock } from '../../time/clock.ts'
+import { unavailable } from '../unavailable.ts'
 
 const LOOPBACK = '127.0.0.1'
 

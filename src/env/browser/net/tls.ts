@@ -1,5 +1,5 @@
-import type * as Node from '../../net/tls.js'
-import { unavailable } from '../unavailable.js'
+import type * as Node from '../../net/tls.ts'
+import { unavailable } from '../unavailable.ts'
 
 const missing = unavailable('TLS')
 

@@ -1,5 +1,5 @@
-import type * as Node from '../../process/assets.js'
-import { unavailable } from '../unavailable.js'
+import type * as Node from '../../process/assets.ts'
+import { unavailable } from '../unavailable.ts'
 
 const missing = unavailable('Reading the installed files')
 

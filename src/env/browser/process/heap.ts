@@ -1,5 +1,5 @@
-import type * as Node from '../../process/heap.js'
-import { unavailable } from '../unavailable.js'
+import type * as Node from '../../process/heap.ts'
+import { unavailable } from '../unavailable.ts'
 
 const missing = unavailable('Saving the data before a reset')
 

@@ -1,5 +1,5 @@
-import type * as Node from '../../process/runtime-require.js'
-import { unavailable } from '../unavailable.js'
+import type * as Node from '../../process/runtime-require.ts'
+import { unavailable } from '../unavailable.ts'
 
 const missing = unavailable('Loading a package')
 

@@ -1,5 +1,5 @@
-import type * as Node from '../../threads/thread-executor.js'
-import { unavailable } from '../unavailable.js'
+import type * as Node from '../../threads/thread-executor.ts'
+import { unavailable } from '../unavailable.ts'
 
 const missing = unavailable('The thread pool')
 

@@ -1,7 +1,7 @@
 // The browser's system time is virtual, so everything that runs on it can be paused and slowed down.
-import type { Timer } from '../../time/clock.js'
-import type * as Node from '../../time/machine-time.js'
-import { Timeline } from './timeline.js'
+import type { Timer } from '../../time/clock.ts'
+import type * as Node from '../../time/machine-time.ts'
+import { Timeline } from './timeline.ts'
 
 const startMs = Date.now()
 /** Browsers delay nested timers by 4 ms, but not messages. */

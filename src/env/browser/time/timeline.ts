@@ -1,5 +1,5 @@
-import { Queue } from '../../../util/queue.js'
-import { VirtualClock } from '../../time/virtual-clock.js'
+import { Queue } from '../../../util/queue.ts'
+import { VirtualClock } from '../../time/virtual-clock.ts'
 
 /** The real event loop. */
 export interface TimelineHost {
@@ -30,8 +30,11 @@ export class Timeline {
   /** The real time up to which `allowedMs` is computed. It is in the future during a hold. */
   #accountedMs = 0
   #tasksInRow = 0
+  private readonly host: TimelineHost
 
-  constructor(private readonly host: TimelineHost) {}
+  constructor(host: TimelineHost) {
+    this.host = host
+  }
 
   /** Runs a task without advancing the clock, even while it is paused. */
   enqueue(task: () => void): void {

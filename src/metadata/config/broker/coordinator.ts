@@ -1,5 +1,5 @@
-import { bool, className, INT_MAX, int, list, long, short, string } from '../config-def.js'
-import { atLeast, between, listOf, oneOfIgnoringCase } from '../validators.js'
+import { bool, className, INT_MAX, int, list, long, short, string } from '../config-def.ts'
+import { atLeast, between, listOf, oneOfIgnoringCase } from '../validators.ts'
 
 /** Group, transaction and share coordinators and their topics. */
 export const coordinatorConfigs = {

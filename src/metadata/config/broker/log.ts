@@ -1,5 +1,5 @@
-import { bool, className, double, int, LONG_MAX, list, long, string } from '../config-def.js'
-import { atLeast, between, betweenDoubles, betweenOr, listOf, oneOf } from '../validators.js'
+import { bool, className, double, int, LONG_MAX, list, long, string } from '../config-def.ts'
+import { atLeast, between, betweenDoubles, betweenOr, listOf, oneOf } from '../validators.ts'
 
 /** Logs, topics and their defaults. */
 export const logConfigs = {

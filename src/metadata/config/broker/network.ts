@@ -1,5 +1,5 @@
-import { className, INT_MAX, int, list, long, string } from '../config-def.js'
-import { atLeast, listOf } from '../validators.js'
+import { className, INT_MAX, int, list, long, string } from '../config-def.ts'
+import { atLeast, listOf } from '../validators.ts'
 
 /** Listeners, connections, threads, fetching, quotas and metrics. */
 export const networkConfigs = {

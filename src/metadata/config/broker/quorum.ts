@@ -1,5 +1,5 @@
-import { bool, int, LONG_MAX, list, long, REQUIRED, string } from '../config-def.js'
-import { atLeast, bootstrapServers, listOf, quorumVoters } from '../validators.js'
+import { bool, int, LONG_MAX, list, long, REQUIRED, string } from '../config-def.ts'
+import { atLeast, bootstrapServers, listOf, quorumVoters } from '../validators.ts'
 
 /** The node, the controller quorum and the metadata log. */
 export const quorumConfigs = {

@@ -1,5 +1,5 @@
-import { bool, double, int, LONG_MAX, long, string } from '../config-def.js'
-import { atLeast, between, nonEmptyString } from '../validators.js'
+import { bool, double, int, LONG_MAX, long, string } from '../config-def.ts'
+import { atLeast, between, nonEmptyString } from '../validators.ts'
 
 /** Tiered storage (KIP-405). */
 export const remoteStorageConfigs = {

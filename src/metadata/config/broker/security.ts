@@ -1,5 +1,5 @@
-import { bool, className, double, int, list, long, password, short, string } from '../config-def.js'
-import { atLeast, between, listOf, nonNull, oneOf, oneOfIgnoringCase } from '../validators.js'
+import { bool, className, double, int, list, long, password, short, string } from '../config-def.ts'
+import { atLeast, between, listOf, nonNull, oneOf, oneOfIgnoringCase } from '../validators.ts'
 
 /** Security settings that Apache Kafka does not have. */
 export const samsaSecurityConfigs = {

@@ -1,4 +1,4 @@
-import { ErrorCode, KafkaError } from '../../errors.js'
+import { ErrorCode, KafkaError } from '../../errors.ts'
 import {
   batchAt,
   batchesOf,
@@ -10,11 +10,11 @@ import {
   recordsCount,
   TimestampType,
   timestampType,
-} from '../batch.js'
-import { buildBatch } from '../builder.js'
-import { DEFAULT_MAX_DECOMPRESSED_BYTES, MAX_BUFFERED_BYTES } from '../compression.js'
-import { recordsOf } from '../record.js'
-import { corrupt, invalid } from '../record-error.js'
+} from '../batch.ts'
+import { buildBatch } from '../builder.ts'
+import { DEFAULT_MAX_DECOMPRESSED_BYTES, MAX_BUFFERED_BYTES } from '../compression.ts'
+import { recordsOf } from '../record.ts'
+import { corrupt, invalid } from '../record-error.ts'
 import {
   isPlain,
   type LegacyMagic,
@@ -22,14 +22,14 @@ import {
   LOG_OVERHEAD,
   nextMessage,
   readMessage,
-} from './message.js'
+} from './message.ts'
 import {
   type MessageSetFormat,
   requireLegacyCodec,
   streamMessageSet,
   unwrapMessages,
   writeMessageSet,
-} from './message-set.js'
+} from './message-set.ts'
 
 /**
  * Converts a message set of format 0 or 1 to one v2 batch with the same codec. The producer's

@@ -1,16 +1,16 @@
-import { ErrorCode, KafkaError } from '../../errors.js'
+import { ErrorCode, KafkaError } from '../../errors.ts'
 import {
   baseOffset,
   baseTimestamp,
   CompressionType,
   maxTimestamp,
   TimestampType,
-} from '../batch.js'
-import type { Chunks } from '../codec.js'
-import { compress, compressStream, decompress } from '../compression.js'
-import { decompressLz4, withHeaderChecksumFrom } from '../lz4.js'
-import { invalid } from '../record-error.js'
-import { ContentReader, scanRecords } from '../record-scan.js'
+} from '../batch.ts'
+import type { Chunks } from '../codec.ts'
+import { compress, compressStream, decompress } from '../compression.ts'
+import { decompressLz4, withHeaderChecksumFrom } from '../lz4.ts'
+import { invalid } from '../record-error.ts'
+import { ContentReader, scanRecords } from '../record-scan.ts'
 import {
   isPlain,
   type LegacyMagic,
@@ -22,7 +22,7 @@ import {
   sizeOfMessage,
   streamMessage,
   writeMessageAt,
-} from './message.js'
+} from './message.ts'
 
 /** The fields of a record that formats 0 and 1 can hold. They have no headers. */
 export interface MessageInput {

@@ -1,7 +1,7 @@
 import portable from 'crc-32'
-import { readInt64, writeInt64 } from '../../big-endian.js'
-import { COMPRESSION_MASK, CompressionType, TIMESTAMP_TYPE_MASK, TimestampType } from '../batch.js'
-import { corrupt } from '../record-error.js'
+import { readInt64, writeInt64 } from '../../big-endian.ts'
+import { COMPRESSION_MASK, CompressionType, TIMESTAMP_TYPE_MASK, TimestampType } from '../batch.ts'
+import { corrupt } from '../record-error.ts'
 
 /**
  * A message of format 0 or 1, which preceded record batches (KIP-98). Compressed messages are

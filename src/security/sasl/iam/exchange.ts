@@ -1,9 +1,9 @@
-import type { Random } from '../../../env/random.js'
-import type { SaslExchange, Step } from '../exchange.js'
-import { oauthServer } from '../oauth/server.js'
-import { PAYLOAD_VERSION, parsePayload, parseToken } from './signed-request.js'
-import type { IamUsers } from './users.js'
-import { verifyRequest } from './verify.js'
+import type { Random } from '../../../env/random.ts'
+import type { SaslExchange, Step } from '../exchange.ts'
+import { oauthServer } from '../oauth/server.ts'
+import { PAYLOAD_VERSION, parsePayload, parseToken } from './signed-request.ts'
+import type { IamUsers } from './users.ts'
+import { verifyRequest } from './verify.ts'
 
 const REQUEST_ID_BYTES = 16
 

@@ -1,4 +1,4 @@
-import { authenticationFailed, type SaslError } from '../exchange.js'
+import { authenticationFailed, type SaslError } from '../exchange.ts'
 
 /** The only version of the AWS_MSK_IAM messages. */
 export const PAYLOAD_VERSION = '2020_10_22'

@@ -1,4 +1,4 @@
-import { errorAt } from '../../../util/key-path.js'
+import { errorAt } from '../../../util/key-path.ts'
 
 /** The setting that lists the access keys. */
 export const IAM_USERS = 'samsa.iam.users'

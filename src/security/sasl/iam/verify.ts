@@ -1,8 +1,8 @@
-import { createHash, createHmac } from '../../../env/crypto.js'
-import { isSameSecret } from '../../../env/secret.js'
-import type { TokenClaims } from '../oauth/server.js'
-import { accessDenied, type SignedRequest } from './signed-request.js'
-import { IAM_USERS, type IamUsers } from './users.js'
+import { createHash, createHmac } from '../../../env/crypto.ts'
+import { isSameSecret } from '../../../env/secret.ts'
+import type { TokenClaims } from '../oauth/server.ts'
+import { accessDenied, type SignedRequest } from './signed-request.ts'
+import { IAM_USERS, type IamUsers } from './users.ts'
 
 const ALGORITHM = 'AWS4-HMAC-SHA256'
 const SIGNATURE = 'X-Amz-Signature'

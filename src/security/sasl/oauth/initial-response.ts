@@ -1,4 +1,4 @@
-import { invalidCredentials, protocolViolation } from '../exchange.js'
+import { invalidCredentials, protocolViolation } from '../exchange.ts'
 
 const SASL_NAME = '(?:[\\x01-\\x2b\\x2d-\\x3c\\x3e-\\x7f]|=2C|=3D)+'
 const PAIR = '[A-Za-z]+=[\\x21-\\x7e \\t\\r\\n]+\\x01'

@@ -1,6 +1,6 @@
 import { createRemoteJWKSet, errors, type JWTVerifyGetKey } from 'jose'
-import type { Logger } from '../../../env/logger.js'
-import type { Clock } from '../../../env/time/clock.js'
+import type { Logger } from '../../../env/logger.ts'
+import type { Clock } from '../../../env/time/clock.ts'
 
 /** Minimum time in ms after a refresh before an unknown key causes another. */
 const COOLDOWN_MS = 30_000
@@ -18,13 +18,16 @@ export class RemoteKeys {
   #staleAtMs = 0
   #cooldownEndMs = 0
   #isFailing = false
+  private readonly url: URL
+  private readonly refreshMs: number
+  private readonly clock: Clock
+  private readonly logger: Logger
 
-  constructor(
-    private readonly url: URL,
-    private readonly refreshMs: number,
-    private readonly clock: Clock,
-    private readonly logger: Logger,
-  ) {
+  constructor(url: URL, refreshMs: number, clock: Clock, logger: Logger) {
+    this.url = url
+    this.refreshMs = refreshMs
+    this.clock = clock
+    this.logger = logger
     // jose would expire the keys, and measures their age in wall time.
     this.#keys = createRemoteJWKSet(url, { cacheMaxAge: Infinity, cooldownDuration: Infinity })
   }

@@ -5,8 +5,8 @@ import {
   SaslError,
   type SaslExchange,
   type Step,
-} from '../exchange.js'
-import { parseInitialResponse } from './initial-response.js'
+} from '../exchange.ts'
+import { parseInitialResponse } from './initial-response.ts'
 
 /** The claims of a valid token. */
 export interface TokenClaims {
@@ -16,12 +16,12 @@ export interface TokenClaims {
 
 /** A rejected token. */
 export class TokenError extends Error {
+  readonly scope: string | undefined
+
   /** @param scope the required scope, which is reported to the client */
-  constructor(
-    message: string,
-    readonly scope?: string,
-  ) {
+  constructor(message: string, scope?: string) {
     super(message)
+    this.scope = scope
     this.name = 'TokenError'
   }
 }
@@ -45,11 +45,13 @@ const ACKNOWLEDGED = 0x01
 class OAuthExchange implements SaslExchange {
   /** The error that was sent to the client. */
   #error: SaslError | undefined
+  private readonly validator: TokenValidator
+  private readonly now: () => number
 
-  constructor(
-    private readonly validator: TokenValidator,
-    private readonly now: () => number,
-  ) {}
+  constructor(validator: TokenValidator, now: () => number) {
+    this.validator = validator
+    this.now = now
+  }
 
   async next(message: Buffer): Promise<Step> {
     if (this.#error !== undefined && message.length === 1 && message[0] === ACKNOWLEDGED) {

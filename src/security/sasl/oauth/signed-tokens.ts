@@ -6,7 +6,7 @@ import {
   type JWTVerifyGetKey,
   jwtVerify,
 } from 'jose'
-import { TokenError } from './server.js'
+import { TokenError } from './server.ts'
 
 /** The requirements for a signed token, in addition to a valid signature. */
 export interface SignedTokenRules {

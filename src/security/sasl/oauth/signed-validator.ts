@@ -1,13 +1,13 @@
 import type { JSONWebKeySet } from 'jose'
-import { readNamedFile } from '../../../env/disk/host-files.js'
-import { fileURLToPath } from '../../../env/disk/host-paths.js'
-import type { Logger } from '../../../env/logger.js'
-import type { Clock } from '../../../env/time/clock.js'
-import { ConfigException } from '../../../metadata/config/config-exception.js'
-import type { ListenerConfig } from '../../../metadata/config/listener-config.js'
-import { textOrLatin1 } from '../../../util/text.js'
-import { protocolViolation } from '../exchange.js'
-import { type TokenClaims, TokenError, type TokenValidator } from './server.js'
+import { readNamedFile } from '../../../env/disk/host-files.ts'
+import { fileURLToPath } from '../../../env/disk/host-paths.ts'
+import type { Logger } from '../../../env/logger.ts'
+import type { Clock } from '../../../env/time/clock.ts'
+import { ConfigException } from '../../../metadata/config/config-exception.ts'
+import type { ListenerConfig } from '../../../metadata/config/listener-config.ts'
+import { textOrLatin1 } from '../../../util/text.ts'
+import { protocolViolation } from '../exchange.ts'
+import { type TokenClaims, TokenError, type TokenValidator } from './server.ts'
 
 const URL_SETTING = 'sasl.oauthbearer.jwks.endpoint.url'
 const ANY_ISSUER = 'sasl.oauthbearer.allow.unverified.issuer'
@@ -39,14 +39,14 @@ export function signedValidator(
   const remote =
     url.protocol === 'file:'
       ? undefined
-      : import('./remote-keys.js').then(
+      : import('./remote-keys.ts').then(
           ({ RemoteKeys }) => new RemoteKeys(url, refreshMs, clock, logger),
         )
   // Each authentication reports a failure to load the library.
   remote?.then((keys) => keys.prefetch()).catch(() => {})
   return {
     validate: async (token) => {
-      const tokens = await import('./signed-tokens.js')
+      const tokens = await import('./signed-tokens.ts')
       // Reread a file for each authentication, so that new keys take effect.
       const keys = (await remote)?.get ?? tokens.localKeys(keysIn(url))
       const claims = await tokens.verifiedClaims(token, keys, rules, clock.now())

@@ -1,13 +1,13 @@
-import { readNamedFile } from '../../../env/disk/host-files.js'
-import { fileURLToPath } from '../../../env/disk/host-paths.js'
-import type { Logger } from '../../../env/logger.js'
-import { postForm } from '../../../env/net/node-http.js'
-import type { Clock } from '../../../env/time/clock.js'
-import type { securityConfigs } from '../../../metadata/config/broker/security.js'
-import type { Config } from '../../../metadata/config/config.js'
-import { ConfigException } from '../../../metadata/config/config-exception.js'
-import { textOrLatin1 } from '../../../util/text.js'
-import type { JaasOptions } from '../jaas-config.js'
+import { readNamedFile } from '../../../env/disk/host-files.ts'
+import { fileURLToPath } from '../../../env/disk/host-paths.ts'
+import type { Logger } from '../../../env/logger.ts'
+import { postForm } from '../../../env/net/node-http.ts'
+import type { Clock } from '../../../env/time/clock.ts'
+import type { securityConfigs } from '../../../metadata/config/broker/security.ts'
+import type { Config } from '../../../metadata/config/config.ts'
+import { ConfigException } from '../../../metadata/config/config-exception.ts'
+import { textOrLatin1 } from '../../../util/text.ts'
+import type { JaasOptions } from '../jaas-config.ts'
 
 type Settings = Pick<Config<typeof securityConfigs>, 'get'>
 

@@ -1,5 +1,5 @@
-import { ConfigException } from '../../../metadata/config/config-exception.js'
-import type { JaasOptions } from '../jaas-config.js'
+import { ConfigException } from '../../../metadata/config/config-exception.ts'
+import type { JaasOptions } from '../jaas-config.ts'
 
 const PREFIX = 'unsecuredLogin'
 const LIFETIME_SECONDS = 3600

@@ -1,7 +1,7 @@
-import { ConfigException } from '../../../metadata/config/config-exception.js'
-import { protocolViolation } from '../exchange.js'
-import type { JaasOptions } from '../jaas-config.js'
-import { type TokenClaims, TokenError, type TokenValidator } from './server.js'
+import { ConfigException } from '../../../metadata/config/config-exception.ts'
+import { protocolViolation } from '../exchange.ts'
+import type { JaasOptions } from '../jaas-config.ts'
+import { type TokenClaims, TokenError, type TokenValidator } from './server.ts'
 
 const PREFIX = 'unsecuredValidator'
 const SCOPE_ITEM = /^[\x21\x23-\x5b\x5d-\x7e]+$/

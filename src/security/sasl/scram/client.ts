@@ -1,6 +1,6 @@
-import type { SaslClientExchange } from '../../../client/authentication.js'
-import type { Random } from '../../../env/random.js'
-import { isSameSecret } from '../../../env/secret.js'
+import type { SaslClientExchange } from '../../../client/authentication.ts'
+import type { Random } from '../../../env/random.ts'
+import { isSameSecret } from '../../../env/secret.ts'
 import {
   type AuthMessage,
   clientProof,
@@ -8,9 +8,9 @@ import {
   saltedPassword,
   serverKey,
   serverSignature,
-} from './formulas.js'
-import { ScramMechanism, type ScramMechanismName } from './mechanism.js'
-import { parseServerFinal, parseServerFirst, saslNameOf } from './messages.js'
+} from './formulas.ts'
+import { ScramMechanism, type ScramMechanismName } from './mechanism.ts'
+import { parseServerFinal, parseServerFirst, saslNameOf } from './messages.ts'
 
 export interface ScramClientOptions {
   readonly mechanism: ScramMechanismName

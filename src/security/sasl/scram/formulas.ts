@@ -1,7 +1,7 @@
-import { createHash, createHmac, pbkdf2, pbkdf2Sync } from '../../../env/crypto.js'
-import type { Random } from '../../../env/random.js'
-import type { ScramCredential } from '../credentials.js'
-import { ScramMechanism, type ScramMechanismName } from './mechanism.js'
+import { createHash, createHmac, pbkdf2, pbkdf2Sync } from '../../../env/crypto.ts'
+import type { Random } from '../../../env/random.ts'
+import type { ScramCredential } from '../credentials.ts'
+import { ScramMechanism, type ScramMechanismName } from './mechanism.ts'
 
 /** The messages that both sides of an exchange sign. */
 export interface AuthMessage {

@@ -1,4 +1,4 @@
-import { invalidCredentials } from '../exchange.js'
+import { invalidCredentials } from '../exchange.ts'
 
 const VALUE = '[\\x01-\\x2b\\x2d-\\x7f]+'
 const PRINTABLE = '[\\x21-\\x2b\\x2d-\\x7e]+'

@@ -1,7 +1,7 @@
-import type { Random } from '../../../env/random.js'
-import type { NewRecord } from '../../../metadata/record.js'
-import { credentialOf, randomText, scramCredential } from './formulas.js'
-import { isScram, MAX_ITERATIONS, ScramMechanism, type ScramMechanismName } from './mechanism.js'
+import type { Random } from '../../../env/random.ts'
+import type { NewRecord } from '../../../metadata/record.ts'
+import { credentialOf, randomText, scramCredential } from './formulas.ts'
+import { isScram, MAX_ITERATIONS, ScramMechanism, type ScramMechanismName } from './mechanism.ts'
 
 const KNOWN = ['name', 'salt', 'iterations', 'password', 'saltedpassword']
 /** Padding is optional, as in Java's decoder. */

@@ -1,7 +1,7 @@
-import type { Random } from '../../../env/random.js'
-import { isSameSecret } from '../../../env/secret.js'
-import { principalParts } from '../../../network/principal.js'
-import type { CredentialSource, ScramCredential, TokenCredential } from '../credentials.js'
+import type { Random } from '../../../env/random.ts'
+import { isSameSecret } from '../../../env/secret.ts'
+import { principalParts } from '../../../network/principal.ts'
+import type { CredentialSource, ScramCredential, TokenCredential } from '../credentials.ts'
 import {
   type Authenticated,
   authenticationFailed,
@@ -11,9 +11,9 @@ import {
   RepeatedNonceError,
   type SaslExchange,
   type Step,
-} from '../exchange.js'
-import { randomText, serverSignature, storedKeyOf } from './formulas.js'
-import { ScramMechanism, type ScramMechanismName } from './mechanism.js'
+} from '../exchange.ts'
+import { randomText, serverSignature, storedKeyOf } from './formulas.ts'
+import { ScramMechanism, type ScramMechanismName } from './mechanism.ts'
 import {
   type ClientFirst,
   extensionOf,
@@ -21,7 +21,7 @@ import {
   parseClientFirst,
   type ServerFirst,
   serverFirstText,
-} from './messages.js'
+} from './messages.ts'
 
 /** The extension that marks the user name as a delegation token id (KIP-48). */
 const TOKEN_AUTH = 'tokenauth'
@@ -54,13 +54,22 @@ interface ExchangeState {
 
 class ScramExchange implements SaslExchange {
   #state: ExchangeState | undefined
+  private readonly mechanism: ScramMechanismName
+  private readonly credentials: CredentialSource
+  private readonly random: Random
+  private readonly acceptsRepeatedNonce: boolean
 
   constructor(
-    private readonly mechanism: ScramMechanismName,
-    private readonly credentials: CredentialSource,
-    private readonly random: Random,
-    private readonly acceptsRepeatedNonce: boolean,
-  ) {}
+    mechanism: ScramMechanismName,
+    credentials: CredentialSource,
+    random: Random,
+    acceptsRepeatedNonce: boolean,
+  ) {
+    this.mechanism = mechanism
+    this.credentials = credentials
+    this.random = random
+    this.acceptsRepeatedNonce = acceptsRepeatedNonce
+  }
 
   next(token: Buffer): Step {
     return this.#state === undefined ? this.#first(token) : this.#final(token, this.#state)

@@ -1,8 +1,8 @@
-import { createHash, timingSafeEqual } from '../../../env/crypto.js'
-import { createPrivateKey, type KeyObject } from '../../../env/keys.js'
-import { decode, itemsOf } from '../../x509/der.js'
-import { type KeyEntry, type KeyStore, KeyStoreError, type TrustedEntry } from './key-store.js'
-import { bytesOf, oidOf } from './password-encryption.js'
+import { createHash, timingSafeEqual } from '../../../env/crypto.ts'
+import { createPrivateKey, type KeyObject } from '../../../env/keys.ts'
+import { decode, itemsOf } from '../../x509/der.ts'
+import { type KeyEntry, type KeyStore, KeyStoreError, type TrustedEntry } from './key-store.ts'
+import { bytesOf, oidOf } from './password-encryption.ts'
 
 /** The magic number of a JKS file (`sun.security.provider.JavaKeyStore`). */
 export const JKS_MAGIC = 0xfeedfeed
@@ -24,8 +24,11 @@ const wide = (password: string): Buffer => Buffer.from(password, 'utf16le').swap
 /** A sequential reader, like Java's `DataInputStream`. */
 class DataInput {
   #at = 0
+  private readonly bytes: Buffer
 
-  constructor(private readonly bytes: Buffer) {}
+  constructor(bytes: Buffer) {
+    this.bytes = bytes
+  }
 
   int(): number {
     return this.take(4).readUInt32BE()

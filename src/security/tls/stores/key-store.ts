@@ -1,4 +1,4 @@
-import type { KeyObject } from '../../../env/keys.js'
+import type { KeyObject } from '../../../env/keys.ts'
 
 /** A private key and its certificate chain. */
 export interface KeyEntry {

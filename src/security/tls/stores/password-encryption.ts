@@ -1,10 +1,10 @@
 import asn1 from 'node-forge/lib/asn1.js'
 import rc2 from 'node-forge/lib/rc2.js'
 import util from 'node-forge/lib/util.js'
-import { digestOf, pbkdf2Sync } from '../../../env/crypto.js'
-import { createDecipheriv } from '../../../env/keys.js'
-import { type DerValue, itemsOf } from '../../x509/der.js'
-import { KeyStoreError } from './key-store.js'
+import { digestOf, pbkdf2Sync } from '../../../env/crypto.ts'
+import { createDecipheriv } from '../../../env/keys.ts'
+import { type DerValue, itemsOf } from '../../x509/der.ts'
+import { KeyStoreError } from './key-store.ts'
 
 /** A file with a higher iteration count is rejected as unreasonable. */
 const MAX_ITERATIONS = 10_000_000

@@ -1,7 +1,7 @@
-import { createPrivateKey, type KeyObject, X509Certificate } from '../../../env/keys.js'
-import { decode } from '../../x509/der.js'
-import { type KeyEntry, KeyStoreError, type TrustedEntry } from './key-store.js'
-import { keyOf } from './pkcs12.js'
+import { createPrivateKey, type KeyObject, X509Certificate } from '../../../env/keys.ts'
+import { decode } from '../../x509/der.ts'
+import { type KeyEntry, KeyStoreError, type TrustedEntry } from './key-store.ts'
+import { keyOf } from './pkcs12.ts'
 
 /** The alias that Kafka gives to PEM entries. */
 const ALIAS = 'kafka'

@@ -1,9 +1,9 @@
 import asn1 from 'node-forge/lib/asn1.js'
-import { createHmac, timingSafeEqual } from '../../../env/crypto.js'
-import { createPrivateKey, type KeyObject } from '../../../env/keys.js'
-import { issuerOf, subjectOf } from '../../x509/certificate.js'
-import { type DerValue, decode, encode, itemsOf } from '../../x509/der.js'
-import { type KeyEntry, type KeyStore, KeyStoreError, type TrustedEntry } from './key-store.js'
+import { createHmac, timingSafeEqual } from '../../../env/crypto.ts'
+import { createPrivateKey, type KeyObject } from '../../../env/keys.ts'
+import { issuerOf, subjectOf } from '../../x509/certificate.ts'
+import { type DerValue, decode, encode, itemsOf } from '../../x509/der.ts'
+import { type KeyEntry, type KeyStore, KeyStoreError, type TrustedEntry } from './key-store.ts'
 import {
   bytesOf,
   decrypt,
@@ -11,7 +11,7 @@ import {
   iterationsOf,
   KeyPurpose,
   oidOf,
-} from './password-encryption.js'
+} from './password-encryption.ts'
 
 export const DATA = '1.2.840.113549.1.7.1'
 const ENCRYPTED_DATA = '1.2.840.113549.1.7.6'

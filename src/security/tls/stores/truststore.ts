@@ -1,6 +1,6 @@
-import { createHmac } from '../../../env/crypto.js'
-import { X509Certificate } from '../../../env/keys.js'
-import { systemRandom } from '../../../env/random.js'
+import { createHmac } from '../../../env/crypto.ts'
+import { X509Certificate } from '../../../env/keys.ts'
+import { systemRandom } from '../../../env/random.ts'
 import {
   bmp,
   type DerValue,
@@ -12,9 +12,9 @@ import {
   sequence,
   set,
   tagged,
-} from '../../x509/der.js'
-import { deriveKey, KeyPurpose } from './password-encryption.js'
-import { CERTIFICATE, DATA, FRIENDLY_NAME, TRUSTED_KEY_USAGE } from './pkcs12.js'
+} from '../../x509/der.ts'
+import { deriveKey, KeyPurpose } from './password-encryption.ts'
+import { CERTIFICATE, DATA, FRIENDLY_NAME, TRUSTED_KEY_USAGE } from './pkcs12.ts'
 
 const X509_CERTIFICATE = '1.2.840.113549.1.9.22.1'
 const ANY_USAGE = '2.5.29.37.0'

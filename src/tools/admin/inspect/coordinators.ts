@@ -1,13 +1,13 @@
 // Lists groups or transactions across their coordinators, and records what the result lacks.
 
-import type { RequestClient } from '../../../client/node-client.js'
-import { hasCode, isRetriable } from '../../../client/retry.js'
-import { partitionForKey } from '../../../coordinator/partition-for-key.js'
-import { pause } from '../../../env/time/clock.js'
-import { ErrorCode, KafkaError } from '../../../protocol/errors.js'
-import { counted, listed } from '../../../util/format.js'
-import type { Brokers } from '../../cluster-client/brokers.js'
-import { fetchMetadata } from '../../cluster-client/metadata.js'
+import type { RequestClient } from '../../../client/node-client.ts'
+import { hasCode, isRetriable } from '../../../client/retry.ts'
+import { partitionForKey } from '../../../coordinator/partition-for-key.ts'
+import { pause } from '../../../env/time/clock.ts'
+import { ErrorCode, KafkaError } from '../../../protocol/errors.ts'
+import { counted, listed } from '../../../util/format.ts'
+import type { Brokers } from '../../cluster-client/brokers.ts'
+import { fetchMetadata } from '../../cluster-client/metadata.ts'
 
 /** Maximum time in ms to wait for a coordinator that is loading or moving. */
 const LOAD_TIMEOUT_MS = 5000

@@ -1,9 +1,9 @@
-import { WorkBudget } from '../../../env/time/scheduler.js'
-import type { TopicPartition } from '../../../protocol/topic-partition.js'
-import type { Brokers } from '../../cluster-client/brokers.js'
-import type { CommittedOffset, GroupDescription, GroupMemberView } from '../views.js'
-import { type LagSearch, lagsAt, type PartitionBounds, type Position } from './lag.js'
-import { PartitionMap } from './offsets.js'
+import { WorkBudget } from '../../../env/time/scheduler.ts'
+import type { TopicPartition } from '../../../protocol/topic-partition.ts'
+import type { Brokers } from '../../cluster-client/brokers.ts'
+import type { CommittedOffset, GroupDescription, GroupMemberView } from '../views.ts'
+import { type LagSearch, lagsAt, type PartitionBounds, type Position } from './lag.ts'
+import { PartitionMap } from './offsets.ts'
 
 /** The number of rows after which a computation yields to the event loop. */
 export const ROWS_PER_SLICE = 1000

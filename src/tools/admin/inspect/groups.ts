@@ -1,28 +1,28 @@
-import { hasCode } from '../../../client/retry.js'
-import { OFFSETS_TOPIC } from '../../../coordinator/group/offsets-topic.js'
-import { decode } from '../../../protocol/codec/index.js'
-import { decodeSubscribedTopics } from '../../../protocol/consumer-protocol.js'
-import { ErrorCode, KafkaError, requireNone } from '../../../protocol/errors.js'
-import { ConsumerProtocolAssignment } from '../../../protocol/schema/consumer-protocol.js'
+import { hasCode } from '../../../client/retry.ts'
+import { OFFSETS_TOPIC } from '../../../coordinator/group/offsets-topic.ts'
+import { decode } from '../../../protocol/codec/index.ts'
+import { decodeSubscribedTopics } from '../../../protocol/consumer-protocol.ts'
+import { ErrorCode, KafkaError, requireNone } from '../../../protocol/errors.ts'
+import { ConsumerProtocolAssignment } from '../../../protocol/schema/consumer-protocol.ts'
 import {
   DescribeGroupsRequest,
   DescribeGroupsResponse,
-} from '../../../protocol/schema/describe-groups.js'
-import type { ListGroupsRequest } from '../../../protocol/schema/list-groups.js'
-import { OffsetFetchRequest, OffsetFetchResponse } from '../../../protocol/schema/offset-fetch.js'
-import { byTopicPartition } from '../../../protocol/topic-partition.js'
-import type { Brokers } from '../../cluster-client/brokers.js'
+} from '../../../protocol/schema/describe-groups.ts'
+import type { ListGroupsRequest } from '../../../protocol/schema/list-groups.ts'
+import { OffsetFetchRequest, OffsetFetchResponse } from '../../../protocol/schema/offset-fetch.ts'
+import { byTopicPartition } from '../../../protocol/topic-partition.ts'
+import type { Brokers } from '../../cluster-client/brokers.ts'
 import {
   type DescribedClassicGroup,
   type DescribedConsumerGroup,
   describeConsumerGroup,
   type ListedGroup,
   listGroups,
-} from '../groups.js'
-import type { CommittedOffset, GroupDescription, GroupMemberView, GroupState } from '../views.js'
-import { type Listing, listFromCoordinators, requireResponses } from './coordinators.js'
-import { describeShareGroup } from './share-groups.js'
-import { describeStreamsGroup } from './streams-groups.js'
+} from '../groups.ts'
+import type { CommittedOffset, GroupDescription, GroupMemberView, GroupState } from '../views.ts'
+import { type Listing, listFromCoordinators, requireResponses } from './coordinators.ts'
+import { describeShareGroup } from './share-groups.ts'
+import { describeStreamsGroup } from './streams-groups.ts'
 
 /** The last version that identifies topics by name. */
 const OFFSETS_VERSION = 9

@@ -1,6 +1,6 @@
-import type { Clock } from '../../../env/time/clock.js'
-import { byTopicPartition, type TopicPartition } from '../../../protocol/topic-partition.js'
-import type { Brokers } from '../../cluster-client/brokers.js'
+import type { Clock } from '../../../env/time/clock.ts'
+import { byTopicPartition, type TopicPartition } from '../../../protocol/topic-partition.ts'
+import type { Brokers } from '../../cluster-client/brokers.ts'
 import type {
   CommittedOffset,
   GroupDescription,
@@ -10,12 +10,12 @@ import type {
   GroupReport,
   GroupView,
   PartitionView,
-} from '../views.js'
-import { groupRows, type StartOffsetLookup, topicsOfMember } from './group-rows.js'
-import { committedOffsets, describeGroup } from './groups.js'
-import { PartitionMap } from './offsets.js'
-import { shareOffsets } from './share-groups.js'
-import { waitForMarkers } from './transactions.js'
+} from '../views.ts'
+import { groupRows, type StartOffsetLookup, topicsOfMember } from './group-rows.ts'
+import { committedOffsets, describeGroup } from './groups.ts'
+import { PartitionMap } from './offsets.ts'
+import { shareOffsets } from './share-groups.ts'
+import { waitForMarkers } from './transactions.ts'
 
 export type PartitionsByTopic = ReadonlyMap<string, readonly PartitionView[]>
 
@@ -47,10 +47,13 @@ interface Measurement extends GroupProgress {
 
 /** Combines a group's coordinator state with the offsets of the topics it consumes. */
 export class InspectedGroup implements GroupView {
-  constructor(
-    readonly groupId: string,
-    private readonly context: GroupContext,
-  ) {}
+  readonly groupId: string
+  private readonly context: GroupContext
+
+  constructor(groupId: string, context: GroupContext) {
+    this.groupId = groupId
+    this.context = context
+  }
 
   describe(): Promise<GroupDescription> {
     return describeGroup(this.context.brokers(), this.groupId)

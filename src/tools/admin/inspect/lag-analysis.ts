@@ -1,9 +1,9 @@
 // Finds how old a group's lag is, whether it shrinks, and where it comes from. It works with any Kafka cluster.
 
-import type { TopicPartition } from '../../../protocol/topic-partition.js'
-import { groupBy } from '../../../util/group-by.js'
-import type { Brokers } from '../../cluster-client/brokers.js'
-import type { GroupMemberView } from '../views.js'
+import type { TopicPartition } from '../../../protocol/topic-partition.ts'
+import { groupBy } from '../../../util/group-by.ts'
+import type { Brokers } from '../../cluster-client/brokers.ts'
+import type { GroupMemberView } from '../views.ts'
 import {
   type LagRow,
   type LagTrend,
@@ -11,14 +11,14 @@ import {
   QUIET_MS,
   total,
   trendOf,
-} from './lag-rates.js'
+} from './lag-rates.ts'
 import {
   firstUnread,
   type KeySample,
   type OldestRecord,
   oldestUnread,
   sampleKeys,
-} from './lag-records.js'
+} from './lag-records.ts'
 
 /** The lag is concentrated if some partitions each have this multiple of the next one's. */
 const LAG_GAP = 3

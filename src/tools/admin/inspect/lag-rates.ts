@@ -1,7 +1,7 @@
 // Measures how fast a group's offsets and the ends of its partitions advance.
 
-import { partitionName, type TopicPartition } from '../../../protocol/topic-partition.js'
-import { groupBy } from '../../../util/group-by.js'
+import { partitionName, type TopicPartition } from '../../../protocol/topic-partition.ts'
+import { groupBy } from '../../../util/group-by.ts'
 
 /** A shorter time in ms between two commits gives no reliable rate. */
 const MIN_SPAN_MS = 4000
@@ -64,8 +64,11 @@ export class OffsetSamples {
   #samples: readonly Sample[] = []
   #indexes = new Map<string, number>()
   #owners: readonly (string | null)[] = []
+  private readonly maxSamples: number
 
-  constructor(private readonly maxSamples: number) {}
+  constructor(maxSamples: number) {
+    this.maxSamples = maxSamples
+  }
 
   get watchedMs(): number {
     return this.#samples.length === 0 ? 0 : this.#samples.at(-1)!.atMs - this.#samples[0]!.atMs

@@ -1,13 +1,13 @@
 // Reads a bounded sample of a group's unread records.
 
-import { KafkaError } from '../../../protocol/errors.js'
-import type { LogRecord } from '../../../protocol/records/index.js'
-import type { TopicPartition } from '../../../protocol/topic-partition.js'
-import { mapInBatches } from '../../../util/map-in-batches.js'
-import type { Brokers } from '../../cluster-client/brokers.js'
-import { fetchPartition } from '../../cluster-client/consumer/fetch.js'
-import { FetchedRecords } from '../../cluster-client/consumer/fetched-records.js'
-import type { LagRow } from './lag-rates.js'
+import { KafkaError } from '../../../protocol/errors.ts'
+import type { LogRecord } from '../../../protocol/records/index.ts'
+import type { TopicPartition } from '../../../protocol/topic-partition.ts'
+import { mapInBatches } from '../../../util/map-in-batches.ts'
+import type { Brokers } from '../../cluster-client/brokers.ts'
+import { fetchPartition } from '../../cluster-client/consumer/fetch.ts'
+import { FetchedRecords } from '../../cluster-client/consumer/fetched-records.ts'
+import type { LagRow } from './lag-rates.ts'
 
 /** Maximum number of partitions whose first unread record is read. */
 export const MAX_PARTITIONS = 100

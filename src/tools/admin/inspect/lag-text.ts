@@ -1,10 +1,10 @@
 // The sentences about a lag, for `samsa groups describe`, the console and the diagnosis.
 
-import { partitionName } from '../../../protocol/topic-partition.js'
-import { counted, formatDuration, listed, plural } from '../../../util/format.js'
-import type { LagAnalysis, LagCause } from './lag-analysis.js'
-import type { LagTrend } from './lag-rates.js'
-import type { OldestRecord } from './lag-records.js'
+import { partitionName } from '../../../protocol/topic-partition.ts'
+import { counted, formatDuration, listed, plural } from '../../../util/format.ts'
+import type { LagAnalysis, LagCause } from './lag-analysis.ts'
+import type { LagTrend } from './lag-rates.ts'
+import type { OldestRecord } from './lag-records.ts'
 
 /** Backticks mark names. */
 export interface LagAnswers {

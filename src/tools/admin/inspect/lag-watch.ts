@@ -1,16 +1,16 @@
 // Watches the offsets of a lagging group for a few seconds, to measure its rates.
 
-import { pause } from '../../../env/time/clock.js'
-import { partitionName, type TopicPartition } from '../../../protocol/topic-partition.js'
-import { mapInBatches } from '../../../util/map-in-batches.js'
-import type { Brokers } from '../../cluster-client/brokers.js'
-import type { GroupDescription, GroupReport } from '../views.js'
-import { committedOffsets } from './groups.js'
-import { hasUnread } from './lag.js'
-import { analyzeLag, isRecent, type LagAnalysis } from './lag-analysis.js'
-import { type LagRow, OffsetSamples, trendOf } from './lag-rates.js'
-import { firstUnread, oldestUnread } from './lag-records.js'
-import { offsetsAt, PartitionMap, partitionIndexes, partitionOffsets } from './offsets.js'
+import { pause } from '../../../env/time/clock.ts'
+import { partitionName, type TopicPartition } from '../../../protocol/topic-partition.ts'
+import { mapInBatches } from '../../../util/map-in-batches.ts'
+import type { Brokers } from '../../cluster-client/brokers.ts'
+import type { GroupDescription, GroupReport } from '../views.ts'
+import { committedOffsets } from './groups.ts'
+import { hasUnread } from './lag.ts'
+import { analyzeLag, isRecent, type LagAnalysis } from './lag-analysis.ts'
+import { type LagRow, OffsetSamples, trendOf } from './lag-rates.ts'
+import { firstUnread, oldestUnread } from './lag-records.ts'
+import { offsetsAt, PartitionMap, partitionIndexes, partitionOffsets } from './offsets.ts'
 
 /** The longest default watch, in ms. It includes two commits at the default interval of 5 s. */
 export const DEFAULT_WATCH_MS = 12_000

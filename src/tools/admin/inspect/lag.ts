@@ -1,19 +1,19 @@
 // The lag of a position in a partition, for every entry point except `kafka-consumer-groups`.
 
-import { WorkBudget } from '../../../env/time/scheduler.js'
-import { ErrorCode } from '../../../protocol/errors.js'
-import { baseOffset, isControl, nextOffset, recordsCount } from '../../../protocol/records/index.js'
-import { partitionName, type TopicPartition } from '../../../protocol/topic-partition.js'
-import { groupBy } from '../../../util/group-by.js'
-import { mapInBatches } from '../../../util/map-in-batches.js'
-import type { Brokers } from '../../cluster-client/brokers.js'
-import { type FetchedPartition, fetchPartitions } from '../../cluster-client/consumer/fetch.js'
+import { WorkBudget } from '../../../env/time/scheduler.ts'
+import { ErrorCode } from '../../../protocol/errors.ts'
+import { baseOffset, isControl, nextOffset, recordsCount } from '../../../protocol/records/index.ts'
+import { partitionName, type TopicPartition } from '../../../protocol/topic-partition.ts'
+import { groupBy } from '../../../util/group-by.ts'
+import { mapInBatches } from '../../../util/map-in-batches.ts'
+import type { Brokers } from '../../cluster-client/brokers.ts'
+import { type FetchedPartition, fetchPartitions } from '../../cluster-client/consumer/fetch.ts'
 import {
   FetchedRecords,
   ignoreDamage,
   type OffsetRange,
-} from '../../cluster-client/consumer/fetched-records.js'
-import { PartitionScan } from '../../cluster-client/consumer/partition-scan.js'
+} from '../../cluster-client/consumer/fetched-records.ts'
+import { PartitionScan } from '../../cluster-client/consumer/partition-scan.ts'
 
 /** The bytes after which a bounded search sends no further Fetch request. */
 export const MAX_SEARCHED_BYTES = 4 * 1024 * 1024

@@ -1,10 +1,10 @@
-import { ConfigResourceType } from '../../../metadata/config/resource.js'
+import { ConfigResourceType } from '../../../metadata/config/resource.ts'
 import {
   DescribeConfigsRequest,
   DescribeConfigsResponse,
-} from '../../../protocol/schema/describe-configs.js'
-import type { Brokers } from '../../cluster-client/brokers.js'
-import type { TopicMetadata } from '../../cluster-client/metadata.js'
+} from '../../../protocol/schema/describe-configs.ts'
+import type { Brokers } from '../../cluster-client/brokers.ts'
+import type { TopicMetadata } from '../../cluster-client/metadata.ts'
 
 const DESCRIBE_CONFIGS_VERSION = 4
 

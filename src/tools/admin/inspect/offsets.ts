@@ -1,11 +1,11 @@
-import type { RequestClient } from '../../../client/node-client.js'
-import { ErrorCode } from '../../../protocol/errors.js'
+import type { RequestClient } from '../../../client/node-client.ts'
+import { ErrorCode } from '../../../protocol/errors.ts'
 import {
   groupByTopic,
   partitionName,
   type TopicPartition,
-} from '../../../protocol/topic-partition.js'
-import type { Brokers } from '../../cluster-client/brokers.js'
+} from '../../../protocol/topic-partition.ts'
+import type { Brokers } from '../../cluster-client/brokers.ts'
 import {
   EARLIEST,
   LATEST,
@@ -13,7 +13,7 @@ import {
   type Offsets,
   READ_COMMITTED,
   timestampQuery,
-} from '../../cluster-client/list-offsets.js'
+} from '../../cluster-client/list-offsets.ts'
 
 /** Encoding a larger request would pause a broker in this process. */
 const PARTITIONS_PER_LOCAL_REQUEST = 500

@@ -5,9 +5,9 @@ import {
   producerId,
   TimestampType,
   timestampType,
-} from '../../../protocol/records/index.js'
-import { base64IfBinary } from '../../http/json.js'
-import type { HeaderView, RecordView } from '../views.js'
+} from '../../../protocol/records/index.ts'
+import { base64IfBinary } from '../../http/json.ts'
+import type { HeaderView, RecordView } from '../views.ts'
 
 export function recordView(
   topic: string,

@@ -1,18 +1,18 @@
-import type { RequestClient } from '../../../client/node-client.js'
-import { ErrorCode, requireNone } from '../../../protocol/errors.js'
+import type { RequestClient } from '../../../client/node-client.ts'
+import { ErrorCode, requireNone } from '../../../protocol/errors.ts'
 import {
   DescribeShareGroupOffsetsRequest,
   DescribeShareGroupOffsetsResponse,
-} from '../../../protocol/schema/describe-share-group-offsets.js'
+} from '../../../protocol/schema/describe-share-group-offsets.ts'
 import {
   ShareGroupDescribeRequest,
   ShareGroupDescribeResponse,
-} from '../../../protocol/schema/share-group-describe.js'
-import { byTopicPartition } from '../../../protocol/topic-partition.js'
-import type { Brokers } from '../../cluster-client/brokers.js'
-import { requireNoneOrAbsent } from '../groups.js'
-import { ifSupported } from '../if-supported.js'
-import type { GroupDescription, GroupProgress, GroupReport, GroupState } from '../views.js'
+} from '../../../protocol/schema/share-group-describe.ts'
+import { byTopicPartition } from '../../../protocol/topic-partition.ts'
+import type { Brokers } from '../../cluster-client/brokers.ts'
+import { requireNoneOrAbsent } from '../groups.ts'
+import { ifSupported } from '../if-supported.ts'
+import type { GroupDescription, GroupProgress, GroupReport, GroupState } from '../views.ts'
 
 const DESCRIBE_VERSION = 1
 /** The first version that reports lag. */

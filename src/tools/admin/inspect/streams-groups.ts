@@ -1,14 +1,14 @@
-import { topicsReadBy } from '../../../coordinator/group/streams/topology.js'
-import { ErrorCode } from '../../../protocol/errors.js'
+import { topicsReadBy } from '../../../coordinator/group/streams/topology.ts'
+import { ErrorCode } from '../../../protocol/errors.ts'
 import {
   StreamsGroupDescribeRequest,
   StreamsGroupDescribeResponse,
-} from '../../../protocol/schema/streams-group-describe.js'
-import type { Brokers } from '../../cluster-client/brokers.js'
-import { fetchMetadata } from '../../cluster-client/metadata.js'
-import { requireNoneOrAbsent } from '../groups.js'
-import { ifSupported } from '../if-supported.js'
-import type { GroupDescription, GroupMemberView, GroupState } from '../views.js'
+} from '../../../protocol/schema/streams-group-describe.ts'
+import type { Brokers } from '../../cluster-client/brokers.ts'
+import { fetchMetadata } from '../../cluster-client/metadata.ts'
+import { requireNoneOrAbsent } from '../groups.ts'
+import { ifSupported } from '../if-supported.ts'
+import type { GroupDescription, GroupMemberView, GroupState } from '../views.ts'
 
 type Group = StreamsGroupDescribeResponse['groups'][number]
 type Tasks = Group['members'][number]['assignment']['activeTasks']

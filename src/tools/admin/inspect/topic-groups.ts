@@ -1,13 +1,13 @@
 // The groups that read a topic, and how far they have committed.
 
-import { yieldToEventLoop } from '../../../env/time/scheduler.js'
-import { partitionName, type TopicPartition } from '../../../protocol/topic-partition.js'
-import { counted } from '../../../util/format.js'
-import type { Brokers } from '../../cluster-client/brokers.js'
-import type { GroupDescription } from '../views.js'
-import { type KnownOffset, topicsOfMember } from './group-rows.js'
-import { committedOffsets, describeGroup, groupIdListing } from './groups.js'
-import { startedShareOffsets } from './share-groups.js'
+import { yieldToEventLoop } from '../../../env/time/scheduler.ts'
+import { partitionName, type TopicPartition } from '../../../protocol/topic-partition.ts'
+import { counted } from '../../../util/format.ts'
+import type { Brokers } from '../../cluster-client/brokers.ts'
+import type { GroupDescription } from '../views.ts'
+import { type KnownOffset, topicsOfMember } from './group-rows.ts'
+import { committedOffsets, describeGroup, groupIdListing } from './groups.ts'
+import { startedShareOffsets } from './share-groups.ts'
 
 /** The number of groups that are queried concurrently, before yielding to the event loop. */
 export const GROUPS_PER_SLICE = 20

@@ -1,18 +1,18 @@
-import { heapLimitBytes } from '../../../env/process/heap.js'
-import type { Clock } from '../../../env/time/clock.js'
-import { ErrorCode, KafkaError } from '../../../protocol/errors.js'
-import type { LogRecord } from '../../../protocol/records/index.js'
-import { contentBytes } from '../../../protocol/records/record.js'
-import type { Brokers } from '../../cluster-client/brokers.js'
+import { heapLimitBytes } from '../../../env/process/heap.ts'
+import type { Clock } from '../../../env/time/clock.ts'
+import { ErrorCode, KafkaError } from '../../../protocol/errors.ts'
+import type { LogRecord } from '../../../protocol/records/index.ts'
+import { contentBytes } from '../../../protocol/records/record.ts'
+import type { Brokers } from '../../cluster-client/brokers.ts'
 import {
   PartitionScan,
   RECORD_OVERHEAD_BYTES,
-} from '../../cluster-client/consumer/partition-scan.js'
-import { findTime } from '../../cluster-client/consumer/record-search.js'
-import { testedRange } from '../../cluster-client/consumer/time-range.js'
-import type { PartitionView, RecordQuery, RecordView } from '../views.js'
-import { recordView } from './record-view.js'
-import { waitForMarkers } from './transactions.js'
+} from '../../cluster-client/consumer/partition-scan.ts'
+import { findTime } from '../../cluster-client/consumer/record-search.ts'
+import { testedRange } from '../../cluster-client/consumer/time-range.ts'
+import type { PartitionView, RecordQuery, RecordView } from '../views.ts'
+import { recordView } from './record-view.ts'
+import { waitForMarkers } from './transactions.ts'
 
 /** The share of the heap for the records of one result. As text and Base64, they can take four times their size. */
 const HEAP_SHARE = 1 / 8
@@ -42,12 +42,16 @@ type Visit = (partition: number, batch: Buffer, at: number, record: LogRecord) =
 
 /** Reads the records of a topic as a consumer does. */
 export class TopicRecords {
-  constructor(
-    private readonly topic: TopicSource,
-    private readonly brokers: () => Brokers,
-    /** The pacing clock. */
-    private readonly clock: Clock,
-  ) {}
+  private readonly topic: TopicSource
+  private readonly brokers: () => Brokers
+  /** The pacing clock. */
+  private readonly clock: Clock
+
+  constructor(topic: TopicSource, brokers: () => Brokers, clock: Clock) {
+    this.topic = topic
+    this.brokers = brokers
+    this.clock = clock
+  }
 
   /** Returns records sorted by partition and offset. */
   async all(query: NumericQuery = {}): Promise<readonly RecordView[]> {

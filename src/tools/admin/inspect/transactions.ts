@@ -1,18 +1,18 @@
-import type { RequestClient } from '../../../client/node-client.js'
-import { TRANSACTION_STATE_TOPIC } from '../../../coordinator/transaction/transaction-config.js'
-import { type Clock, pause, withTimeout } from '../../../env/time/clock.js'
-import { ErrorCode, KafkaError, requireNone } from '../../../protocol/errors.js'
+import type { RequestClient } from '../../../client/node-client.ts'
+import { TRANSACTION_STATE_TOPIC } from '../../../coordinator/transaction/transaction-config.ts'
+import { type Clock, pause, withTimeout } from '../../../env/time/clock.ts'
+import { ErrorCode, KafkaError, requireNone } from '../../../protocol/errors.ts'
 import {
   DescribeTransactionsRequest,
   DescribeTransactionsResponse,
-} from '../../../protocol/schema/describe-transactions.js'
+} from '../../../protocol/schema/describe-transactions.ts'
 import {
   ListTransactionsRequest,
   ListTransactionsResponse,
-} from '../../../protocol/schema/list-transactions.js'
-import type { Brokers } from '../../cluster-client/brokers.js'
-import type { TransactionView } from '../views.js'
-import { isLoadingOrMoving, type Listing, listFromCoordinators } from './coordinators.js'
+} from '../../../protocol/schema/list-transactions.ts'
+import type { Brokers } from '../../cluster-client/brokers.ts'
+import type { TransactionView } from '../views.ts'
+import { isLoadingOrMoving, type Listing, listFromCoordinators } from './coordinators.ts'
 
 /** States of a transaction that has not completed. */
 export const OPEN_STATES: ReadonlySet<string> = new Set([

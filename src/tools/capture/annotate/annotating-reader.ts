@@ -1,16 +1,17 @@
-import { plural } from '../../../util/format.js'
-import type { Annotation, AnnotationType } from './annotation.js'
-import type { Content } from './content.js'
-import type { Context } from './context.js'
+import { plural } from '../../../util/format.ts'
+import type { Annotation, AnnotationType } from './annotation.ts'
+import type { Content } from './content.ts'
+import type { Context } from './context.ts'
 
 /** Aborts the current range, whose remaining bytes become one annotation. */
 class RangeAborted extends Error {
-  constructor(
-    readonly path: string,
-    readonly type: 'malformed' | 'omitted',
-    reason: string,
-  ) {
+  readonly path: string
+  readonly type: 'malformed' | 'omitted'
+
+  constructor(path: string, type: 'malformed' | 'omitted', reason: string) {
     super(reason)
+    this.path = path
+    this.type = type
   }
 }
 
@@ -26,12 +27,14 @@ export class AnnotatingReader {
   /** If set, truncation is expected, and this is reported instead of an error. */
   truncationReason: string | undefined
   #end: number
+  readonly bytes: Buffer
+  readonly context: Context
+  position
 
-  constructor(
-    readonly bytes: Buffer,
-    readonly context: Context,
-    public position = 0,
-  ) {
+  constructor(bytes: Buffer, context: Context, position = 0) {
+    this.bytes = bytes
+    this.context = context
+    this.position = position
     this.#end = bytes.length
   }
 

@@ -1,5 +1,5 @@
-import type { PrimitiveKind } from '../../../protocol/codec/field.js'
-import type { Content } from './content.js'
+import type { PrimitiveKind } from '../../../protocol/codec/field.ts'
+import type { Content } from './content.ts'
 
 /** The meaning of one byte range. */
 export interface Annotation {

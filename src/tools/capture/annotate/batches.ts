@@ -9,12 +9,12 @@ import {
   MAGIC_V2,
   TIMESTAMP_TYPE_MASK,
   TRANSACTIONAL_MASK,
-} from '../../../protocol/records/batch.js'
-import { COMPRESSION_NAMES } from '../../../protocol/records/compression.js'
-import { type AnnotatingReader, LIMIT_REASON } from './annotating-reader.js'
-import type { BatchOutline, RecordsContent } from './content.js'
-import { annotateMessage, MIN_MESSAGE_BYTES } from './message-set.js'
-import { annotateRecords } from './records.js'
+} from '../../../protocol/records/batch.ts'
+import { COMPRESSION_NAMES } from '../../../protocol/records/compression.ts'
+import { type AnnotatingReader, LIMIT_REASON } from './annotating-reader.ts'
+import type { BatchOutline, RecordsContent } from './content.ts'
+import { annotateMessage, MIN_MESSAGE_BYTES } from './message-set.ts'
+import { annotateRecords } from './records.ts'
 
 /** The magic byte and the size have the same positions in all formats. */
 const MAGIC_AT = 16

@@ -1,5 +1,5 @@
-import type { AnyMessage } from '../../../protocol/codec/message.js'
-import type { CoordinatorRecordType } from '../../../protocol/record-types.js'
+import type { AnyMessage } from '../../../protocol/codec/message.ts'
+import type { CoordinatorRecordType } from '../../../protocol/record-types.ts'
 
 /** The structure inside a field whose schema type is opaque bytes. */
 export type Content =

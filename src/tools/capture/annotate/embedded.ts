@@ -1,9 +1,9 @@
-import { type AnyMessage, hasVersion } from '../../../protocol/codec/message.js'
-import { AnnotatingReader } from './annotating-reader.js'
-import { type Annotation, leftOver } from './annotation.js'
-import type { MessageContent } from './content.js'
-import type { Context } from './context.js'
-import { annotate, isComplete } from './message.js'
+import { type AnyMessage, hasVersion } from '../../../protocol/codec/message.ts'
+import { AnnotatingReader } from './annotating-reader.ts'
+import { type Annotation, leftOver } from './annotation.ts'
+import type { MessageContent } from './content.ts'
+import type { Context } from './context.ts'
+import { annotate, isComplete } from './message.ts'
 
 /** A message embedded in a bytes field. */
 interface EmbeddedMessage {

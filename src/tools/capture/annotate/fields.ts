@@ -1,11 +1,11 @@
-import type { AnyMessage } from '../../../protocol/codec/message.js'
-import { METADATA_TOPIC, METADATA_TOPIC_ID } from '../../../protocol/metadata-topic.js'
+import type { AnyMessage } from '../../../protocol/codec/message.ts'
+import { METADATA_TOPIC, METADATA_TOPIC_ID } from '../../../protocol/metadata-topic.ts'
 import {
   ConsumerProtocolAssignment,
   ConsumerProtocolSubscription,
-} from '../../../protocol/schema/consumer-protocol.js'
-import { DefaultPrincipalData } from '../../../protocol/schema/principal.js'
-import type { Content } from './content.js'
+} from '../../../protocol/schema/consumer-protocol.ts'
+import { DefaultPrincipalData } from '../../../protocol/schema/principal.ts'
+import type { Content } from './content.ts'
 
 /** The most recently read value of each field name. */
 export type Seen = Map<string, unknown>

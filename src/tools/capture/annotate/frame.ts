@@ -1,17 +1,17 @@
-import { ApiKey, apiName } from '../../../protocol/api-keys.js'
-import { type Api, apis } from '../../../protocol/apis.js'
+import { ApiKey, apiName } from '../../../protocol/api-keys.ts'
+import { type Api, apis } from '../../../protocol/apis.ts'
 import {
   RequestHeader,
   ResponseHeader,
   requestHeaderVersion,
   responseHeaderVersion,
   responseVersion,
-} from '../../../protocol/codec/headers.js'
-import { type AnyMessage, hasVersion } from '../../../protocol/codec/message.js'
-import { includes, type Versions } from '../../../protocol/codec/versions.js'
-import { type Annotation, leftOver } from './annotation.js'
-import { type Context, contextOf } from './context.js'
-import { annotate, isComplete } from './message.js'
+} from '../../../protocol/codec/headers.ts'
+import { type AnyMessage, hasVersion } from '../../../protocol/codec/message.ts'
+import { includes, type Versions } from '../../../protocol/codec/versions.ts'
+import { type Annotation, leftOver } from './annotation.ts'
+import { type Context, contextOf } from './context.ts'
+import { annotate, isComplete } from './message.ts'
 
 /** A frame with its API, its versions and the meaning of each byte. */
 export interface AnnotatedFrame {
@@ -84,11 +84,10 @@ class FrameAnnotator {
   end = 0
   readonly #context: Context
   readonly #missing: number
+  private readonly frame: Buffer
 
-  constructor(
-    private readonly frame: Buffer,
-    options: FrameOptions,
-  ) {
+  constructor(frame: Buffer, options: FrameOptions) {
+    this.frame = frame
     this.#context = options.context ?? contextOf()
     this.#missing = Math.max(0, (options.length ?? 0) - frame.length)
   }

@@ -1,15 +1,15 @@
-import type { AnyMessage } from '../../../protocol/codec/message.js'
-import { METADATA_TOPIC } from '../../../protocol/metadata-topic.js'
+import type { AnyMessage } from '../../../protocol/codec/message.ts'
+import { METADATA_TOPIC } from '../../../protocol/metadata-topic.ts'
 import {
   groupRecords,
   metadataRecords,
   shareStateRecords,
   transactionRecords,
-} from '../../../protocol/record-types.js'
-import { ControlRecordType } from '../../../protocol/records/control-records.js'
-import * as control from '../../../protocol/schema/control-records.js'
-import * as remoteLog from '../../../protocol/schema/remote-log-records.js'
-import type { BatchOutline, Content, CoordinatorRecordTypes } from './content.js'
+} from '../../../protocol/record-types.ts'
+import { ControlRecordType } from '../../../protocol/records/control-records.ts'
+import * as control from '../../../protocol/schema/control-records.ts'
+import * as remoteLog from '../../../protocol/schema/remote-log-records.ts'
+import type { BatchOutline, Content, CoordinatorRecordTypes } from './content.ts'
 
 /** The structure of the keys and values in a batch. */
 interface RecordContents {

@@ -1,9 +1,9 @@
-import { COMPRESSION_MASK, TIMESTAMP_TYPE_MASK } from '../../../protocol/records/batch.js'
-import { COMPRESSION_NAMES } from '../../../protocol/records/compression.js'
-import { crc32, LOG_OVERHEAD, MIN_MESSAGE_SIZE } from '../../../protocol/records/legacy/message.js'
-import { type AnnotatingReader, LIMIT_REASON } from './annotating-reader.js'
-import type { Content } from './content.js'
-import { recordContents } from './internal-topics.js'
+import { COMPRESSION_MASK, TIMESTAMP_TYPE_MASK } from '../../../protocol/records/batch.ts'
+import { COMPRESSION_NAMES } from '../../../protocol/records/compression.ts'
+import { crc32, LOG_OVERHEAD, MIN_MESSAGE_SIZE } from '../../../protocol/records/legacy/message.ts'
+import { type AnnotatingReader, LIMIT_REASON } from './annotating-reader.ts'
+import type { Content } from './content.ts'
+import { recordContents } from './internal-topics.ts'
 
 /** The minimum size of a format 0 message, including its offset and size fields. */
 export const MIN_MESSAGE_BYTES = LOG_OVERHEAD + MIN_MESSAGE_SIZE

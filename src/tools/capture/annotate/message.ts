@@ -1,18 +1,18 @@
-import type { Fields, PrimitiveKind, WireType } from '../../../protocol/codec/field.js'
-import { type AnyMessage, hasVersion } from '../../../protocol/codec/message.js'
+import type { Fields, PrimitiveKind, WireType } from '../../../protocol/codec/field.ts'
+import { type AnyMessage, hasVersion } from '../../../protocol/codec/message.ts'
 import {
   type FieldPlan,
   minBytes,
   planStruct,
   type StructPlan,
-} from '../../../protocol/codec/plan.js'
-import { DecodeError, EndOfBytesError, Reader } from '../../../protocol/codec/reader.js'
-import { includes } from '../../../protocol/codec/versions.js'
-import { LIMIT_REASON, toSafeNumber } from './annotating-reader.js'
-import type { Annotation, AnnotationType } from './annotation.js'
-import type { Content } from './content.js'
-import { type Context, contextOf } from './context.js'
-import { bytesContent, recordsContent, type Seen } from './fields.js'
+} from '../../../protocol/codec/plan.ts'
+import { DecodeError, EndOfBytesError, Reader } from '../../../protocol/codec/reader.ts'
+import { includes } from '../../../protocol/codec/versions.ts'
+import { LIMIT_REASON, toSafeNumber } from './annotating-reader.ts'
+import type { Annotation, AnnotationType } from './annotation.ts'
+import type { Content } from './content.ts'
+import { type Context, contextOf } from './context.ts'
+import { bytesContent, recordsContent, type Seen } from './fields.ts'
 
 export interface AnnotateOptions {
   /** The offset of the message in the buffer (default: 0). */
@@ -65,13 +65,16 @@ class Annotator {
   private readonly seen: Seen = new Map()
   private readonly flexible: boolean
   private reading = ''
+  private readonly message: AnyMessage
+  private readonly version: number
+  private readonly reader: Reader
+  private readonly context: Context
 
-  constructor(
-    private readonly message: AnyMessage,
-    private readonly version: number,
-    private readonly reader: Reader,
-    private readonly context: Context,
-  ) {
+  constructor(message: AnyMessage, version: number, reader: Reader, context: Context) {
+    this.message = message
+    this.version = version
+    this.reader = reader
+    this.context = context
     this.flexible = includes(message.flexible, version)
   }
 

@@ -1,5 +1,5 @@
-import type { AnnotatingReader } from './annotating-reader.js'
-import { formatTimestamp } from './timestamp.js'
+import type { AnnotatingReader } from './annotating-reader.ts'
+import { formatTimestamp } from './timestamp.ts'
 
 /** Protobuf wire types. A length-delimited field may contain a message. */
 const WireType = { VARINT: 0, FIXED64: 1, BYTES: 2, FIXED32: 5 } as const

@@ -1,7 +1,7 @@
-import type { AnnotatingReader } from './annotating-reader.js'
-import type { BatchOutline } from './content.js'
-import { recordContents } from './internal-topics.js'
-import { formatTimestamp } from './timestamp.js'
+import type { AnnotatingReader } from './annotating-reader.ts'
+import type { BatchOutline } from './content.ts'
+import { recordContents } from './internal-topics.ts'
+import { formatTimestamp } from './timestamp.ts'
 
 /**
  * Annotates the records of a batch up to the end of the current range.

@@ -1,12 +1,12 @@
-import { HIDDEN } from '../../../metadata/config/parse.js'
-import type { ContextOptions } from '../annotate/context.js'
-import type { Exchange, Frame } from '../exchange.js'
-import { type Explanation, explainRequest, explainResponse, type Part } from '../explain/explain.js'
-import { FetchSessions } from '../explain/story/fetch-sessions.js'
-import { describeExchange } from '../explain/story/story.js'
-import { CaptureFile } from '../pcap/capture-file.js'
-import type { ChunkReader } from './chunk-reader.js'
-import type { Section } from './section.js'
+import { HIDDEN } from '../../../metadata/config/parse.ts'
+import type { ContextOptions } from '../annotate/context.ts'
+import type { Exchange, Frame } from '../exchange.ts'
+import { type Explanation, explainRequest, explainResponse, type Part } from '../explain/explain.ts'
+import { FetchSessions } from '../explain/story/fetch-sessions.ts'
+import { describeExchange } from '../explain/story/story.ts'
+import { CaptureFile } from '../pcap/capture-file.ts'
+import type { ChunkReader } from './chunk-reader.ts'
+import type { Section } from './section.ts'
 
 const CHUNK_BYTES = 1024 * 1024
 /** The same limit as for frames outside a capture. */
@@ -55,8 +55,11 @@ class ExchangeReporter {
   readonly #topicNames = new Map<string, string>()
   readonly #sessions = new FetchSessions()
   #unreported: Exchange[] = []
+  private readonly options: ContextOptions
 
-  constructor(private readonly options: ContextOptions) {}
+  constructor(options: ContextOptions) {
+    this.options = options
+  }
 
   add(exchange: Exchange): void {
     this.#unreported.push(exchange)

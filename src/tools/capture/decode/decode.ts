@@ -1,25 +1,25 @@
-import { diagnoseBatches } from '../../../protocol/mistakes/diagnose.js'
+import { diagnoseBatches } from '../../../protocol/mistakes/diagnose.ts'
 import {
   HEADER_SIZE,
   isChecksumValid,
   MAGIC_V2,
   magic,
   nextBatch,
-} from '../../../protocol/records/batch.js'
-import { textOrLatin1 } from '../../../util/text.js'
-import type { ContextOptions } from '../annotate/context.js'
-import type { Exchange } from '../exchange.js'
-import { captureSections, isCapture } from './capture-sections.js'
-import { ChunkReader } from './chunk-reader.js'
-import { fieldContentsSection, memberDataSection } from './field-contents.js'
-import { fileKind } from './files.js'
-import { frameSections } from './frames.js'
-import type { RequestVersion } from './guess.js'
-import { logSections } from './log-file.js'
-import { withRejections } from './rejected-batches.js'
-import type { Section } from './section.js'
-import { bytesOfText } from './text-bytes.js'
-import { TextBytesError } from './text-bytes-error.js'
+} from '../../../protocol/records/batch.ts'
+import { textOrLatin1 } from '../../../util/text.ts'
+import type { ContextOptions } from '../annotate/context.ts'
+import type { Exchange } from '../exchange.ts'
+import { captureSections, isCapture } from './capture-sections.ts'
+import { ChunkReader } from './chunk-reader.ts'
+import { fieldContentsSection, memberDataSection } from './field-contents.ts'
+import { fileKind } from './files.ts'
+import { frameSections } from './frames.ts'
+import type { RequestVersion } from './guess.ts'
+import { logSections } from './log-file.ts'
+import { withRejections } from './rejected-batches.ts'
+import type { Section } from './section.ts'
+import { bytesOfText } from './text-bytes.ts'
+import { TextBytesError } from './text-bytes-error.ts'
 
 export const STRUCTURES = ['request', 'subscription', 'assignment'] as const
 export type Structure = (typeof STRUCTURES)[number]

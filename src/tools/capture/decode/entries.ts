@@ -1,8 +1,8 @@
-import { counted } from '../../../util/format.js'
-import type { AnnotatingReader } from '../annotate/annotating-reader.js'
-import { explainBytes, type Part } from '../explain/explain.js'
-import type { ChunkReader } from './chunk-reader.js'
-import type { Section } from './section.js'
+import { counted } from '../../../util/format.ts'
+import type { AnnotatingReader } from '../annotate/annotating-reader.ts'
+import { explainBytes, type Part } from '../explain/explain.ts'
+import type { ChunkReader } from './chunk-reader.ts'
+import type { Section } from './section.ts'
 
 /** The layout of a file with fixed-size entries. */
 export interface EntryLayout {

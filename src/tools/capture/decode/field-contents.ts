@@ -1,15 +1,15 @@
 // Recognizes the contents of a bytes field that were copied without their frame.
 
-import { isXerialHeader } from '../../../protocol/records/snappy.js'
+import { isXerialHeader } from '../../../protocol/records/snappy.ts'
 import {
   ConsumerProtocolAssignment,
   ConsumerProtocolSubscription,
-} from '../../../protocol/schema/consumer-protocol.js'
-import { contextOf } from '../annotate/context.js'
-import { annotateEmbedded } from '../annotate/embedded.js'
-import { explainBytes, explainRequest } from '../explain/explain.js'
-import { isComplete } from './guess.js'
-import type { Section } from './section.js'
+} from '../../../protocol/schema/consumer-protocol.ts'
+import { contextOf } from '../annotate/context.ts'
+import { annotateEmbedded } from '../annotate/embedded.ts'
+import { explainBytes, explainRequest } from '../explain/explain.ts'
+import { isComplete } from './guess.ts'
+import type { Section } from './section.ts'
 
 const TOPIC_NAME = /^[\w.-]+$/
 const LITTLE_ENDIAN_1 = 0x01000000

@@ -1,18 +1,18 @@
-import { METADATA_TOPIC } from '../../../protocol/metadata-topic.js'
-import { parseLogDirectoryName } from '../../../storage/file-names.js'
-import type { ContextOptions } from '../annotate/context.js'
-import type { ChunkReader } from './chunk-reader.js'
+import { METADATA_TOPIC } from '../../../protocol/metadata-topic.ts'
+import { parseLogDirectoryName } from '../../../storage/file-names.ts'
+import type { ContextOptions } from '../annotate/context.ts'
+import type { ChunkReader } from './chunk-reader.ts'
 import {
   type EntryLayout,
   entrySections,
   offsetIndex,
   timeIndex,
   transactionIndex,
-} from './entries.js'
-import { logSections } from './log-file.js'
-import { producerSections } from './producer-file.js'
-import type { Section } from './section.js'
-import { epochLine, type LineNote, offsetLine, textSections } from './text-file.js'
+} from './entries.ts'
+import { logSections } from './log-file.ts'
+import { producerSections } from './producer-file.ts'
+import type { Section } from './section.ts'
+import { epochLine, type LineNote, offsetLine, textSections } from './text-file.ts'
 
 /** Facts derived from a file's path. */
 interface NamedFile {

@@ -1,18 +1,18 @@
-import { ApiKey } from '../../../protocol/api-keys.js'
-import { apiNamed, apis } from '../../../protocol/apis.js'
-import { SIZE_BYTES } from '../../../protocol/big-endian.js'
-import { includes } from '../../../protocol/codec/versions.js'
-import { looksLikeToken } from '../../../protocol/mistakes/credentials.js'
-import { diagnoseFrame } from '../../../protocol/mistakes/diagnose.js'
-import { type FrameDiagnosis, MAX_ANALYZED_BYTES } from '../../../protocol/mistakes/mistake.js'
+import { ApiKey } from '../../../protocol/api-keys.ts'
+import { apiNamed, apis } from '../../../protocol/apis.ts'
+import { SIZE_BYTES } from '../../../protocol/big-endian.ts'
+import { includes } from '../../../protocol/codec/versions.ts'
+import { looksLikeToken } from '../../../protocol/mistakes/credentials.ts'
+import { diagnoseFrame } from '../../../protocol/mistakes/diagnose.ts'
+import { type FrameDiagnosis, MAX_ANALYZED_BYTES } from '../../../protocol/mistakes/mistake.ts'
 import {
   type ExplainOptions,
   type Explanation,
   explainRequest,
   explainResponse,
-} from '../explain/explain.js'
-import { guessRequests, isComplete, type RequestVersion } from './guess.js'
-import { type Section, withDiagnosis } from './section.js'
+} from '../explain/explain.ts'
+import { guessRequests, isComplete, type RequestVersion } from './guess.ts'
+import { type Section, withDiagnosis } from './section.ts'
 
 const MAX_OTHER_GUESSES = 3
 const GUESSED_REQUEST =

@@ -1,6 +1,6 @@
-import type { ApiName } from '../../../protocol/api-keys.js'
-import { apis } from '../../../protocol/apis.js'
-import { type Explanation, explainResponse } from '../explain/explain.js'
+import type { ApiName } from '../../../protocol/api-keys.ts'
+import { apis } from '../../../protocol/apis.ts'
+import { type Explanation, explainResponse } from '../explain/explain.ts'
 
 /** The API and version of the request that a response belongs to. */
 export interface RequestVersion {

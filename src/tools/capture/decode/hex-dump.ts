@@ -1,4 +1,4 @@
-import { TextBytesError } from './text-bytes-error.js'
+import { TextBytesError } from './text-bytes-error.ts'
 
 /** A dump line: its offset and the text after it. */
 interface Row {

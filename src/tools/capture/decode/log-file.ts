@@ -1,11 +1,11 @@
-import { diagnoseBatches } from '../../../protocol/mistakes/diagnose.js'
-import { LOG_OVERHEAD } from '../../../protocol/records/batch.js'
-import { counted } from '../../../util/format.js'
-import { annotateBatches } from '../annotate/batches.js'
-import type { ContextOptions } from '../annotate/context.js'
-import { explainBytes, type Part } from '../explain/explain.js'
-import type { ChunkReader } from './chunk-reader.js'
-import { type Section, withDiagnosis } from './section.js'
+import { diagnoseBatches } from '../../../protocol/mistakes/diagnose.ts'
+import { LOG_OVERHEAD } from '../../../protocol/records/batch.ts'
+import { counted } from '../../../util/format.ts'
+import { annotateBatches } from '../annotate/batches.ts'
+import type { ContextOptions } from '../annotate/context.ts'
+import { explainBytes, type Part } from '../explain/explain.ts'
+import type { ChunkReader } from './chunk-reader.ts'
+import { type Section, withDiagnosis } from './section.ts'
 
 /** A larger batch is not loaded: either its length is corrupt or the file is not a log segment. */
 const MAX_BATCH_BYTES = 256 * 1024 * 1024

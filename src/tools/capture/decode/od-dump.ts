@@ -1,5 +1,5 @@
-import { MAX_DUMP_BYTES } from './hex-dump.js'
-import { TextBytesError } from './text-bytes-error.js'
+import { MAX_DUMP_BYTES } from './hex-dump.ts'
+import { TextBytesError } from './text-bytes-error.ts'
 
 interface Row {
   readonly offset: string

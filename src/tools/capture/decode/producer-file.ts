@@ -1,8 +1,8 @@
-import { crc32c } from '../../../protocol/records/crc32c.js'
-import { counted } from '../../../util/format.js'
-import { explainBytes } from '../explain/explain.js'
-import type { ChunkReader } from './chunk-reader.js'
-import type { Section } from './section.js'
+import { crc32c } from '../../../protocol/records/crc32c.ts'
+import { counted } from '../../../util/format.ts'
+import { explainBytes } from '../explain/explain.ts'
+import type { ChunkReader } from './chunk-reader.ts'
+import type { Section } from './section.ts'
 
 const CRC_END = 6
 const MAX_BYTES = 64 * 1024 * 1024

@@ -1,16 +1,16 @@
 // Applies the broker's validation to the batches of a Produce request.
 
-import { inlineExecutor } from '../../../env/threads/executor.js'
-import { decodeRequestHeader } from '../../../protocol/codec/headers.js'
-import { DecodeError, decode } from '../../../protocol/codec/index.js'
-import { errorName, KafkaError } from '../../../protocol/errors.js'
-import { TimestampType } from '../../../protocol/records/batch.js'
-import { ProduceRequest } from '../../../protocol/schema/produce.js'
-import { partitionName } from '../../../protocol/topic-partition.js'
-import { prepareBatch } from '../../../storage/validation/batch-preparation.js'
-import { validateRequest } from '../../../storage/validation/log-validator.js'
-import type { ValidationConfig } from '../../../storage/validation/record-check.js'
-import type { BatchRejection, Section } from './section.js'
+import { inlineExecutor } from '../../../env/threads/executor.ts'
+import { decodeRequestHeader } from '../../../protocol/codec/headers.ts'
+import { DecodeError, decode } from '../../../protocol/codec/index.ts'
+import { errorName, KafkaError } from '../../../protocol/errors.ts'
+import { TimestampType } from '../../../protocol/records/batch.ts'
+import { ProduceRequest } from '../../../protocol/schema/produce.ts'
+import { partitionName } from '../../../protocol/topic-partition.ts'
+import { prepareBatch } from '../../../storage/validation/batch-preparation.ts'
+import { validateRequest } from '../../../storage/validation/log-validator.ts'
+import type { ValidationConfig } from '../../../storage/validation/record-check.ts'
+import type { BatchRejection, Section } from './section.ts'
 
 /** Older versions have message sets instead of batches. */
 const VERSION_WITH_BATCHES = 3

@@ -1,6 +1,6 @@
-import type { FrameDiagnosis } from '../../../protocol/mistakes/mistake.js'
-import type { TopicPartition } from '../../../protocol/topic-partition.js'
-import type { Explanation, Part } from '../explain/explain.js'
+import type { FrameDiagnosis } from '../../../protocol/mistakes/mistake.ts'
+import type { TopicPartition } from '../../../protocol/topic-partition.ts'
+import type { Explanation, Part } from '../explain/explain.ts'
 
 /** A broker's response to an invalid batch. The topic is a name or an id. */
 export interface BatchRejection extends TopicPartition {

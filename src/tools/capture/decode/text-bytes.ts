@@ -1,6 +1,6 @@
-import { bytesOfDump, bytesOfTable } from './hex-dump.js'
-import { bytesOfOd } from './od-dump.js'
-import { TextBytesError } from './text-bytes-error.js'
+import { bytesOfDump, bytesOfTable } from './hex-dump.ts'
+import { bytesOfOd } from './od-dump.ts'
+import { TextBytesError } from './text-bytes-error.ts'
 
 const HEX_DIGITS = /^[0-9a-f]*$/i
 const BASE64 = /^[\w+/-]+={0,2}$/

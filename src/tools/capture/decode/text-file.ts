@@ -1,7 +1,7 @@
-import { counted } from '../../../util/format.js'
-import type { Part } from '../explain/explain.js'
-import type { ChunkReader } from './chunk-reader.js'
-import type { Section } from './section.js'
+import { counted } from '../../../util/format.ts'
+import type { Part } from '../explain/explain.ts'
+import type { ChunkReader } from './chunk-reader.ts'
+import type { Section } from './section.ts'
 
 /** Explains a line, given its words and its index. */
 export type LineNote = (words: readonly string[], index: number) => string | undefined

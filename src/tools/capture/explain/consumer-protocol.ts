@@ -1,10 +1,10 @@
-import { DecodeError } from '../../../protocol/codec/index.js'
+import { DecodeError } from '../../../protocol/codec/index.ts'
 import {
   decodeAssignment,
   decodeSubscribedTopics,
   decodeSubscription,
-} from '../../../protocol/consumer-protocol.js'
-import { partitionName } from '../../../protocol/topic-partition.js'
+} from '../../../protocol/consumer-protocol.ts'
+import { partitionName } from '../../../protocol/topic-partition.ts'
 
 /** Returns a classic group member's subscribed topics; undefined if it does not use the consumer protocol. */
 export const subscribedIn = (metadata: Buffer): readonly string[] | undefined =>

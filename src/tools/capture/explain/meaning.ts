@@ -1,11 +1,11 @@
-import { TransactionState } from '../../../coordinator/transaction/transaction-state.js'
-import { PatternType } from '../../../metadata/acl-index.js'
-import { ConfigResourceType } from '../../../metadata/config/resource.js'
-import { apiName } from '../../../protocol/api-keys.js'
-import { errorName } from '../../../protocol/errors.js'
-import { ControlRecordType } from '../../../protocol/records/control-records.js'
-import { AclOperation, ResourceType } from '../../../security/authorizer.js'
-import { formatTimestamp } from '../annotate/timestamp.js'
+import { TransactionState } from '../../../coordinator/transaction/transaction-state.ts'
+import { PatternType } from '../../../metadata/acl-index.ts'
+import { ConfigResourceType } from '../../../metadata/config/resource.ts'
+import { apiName } from '../../../protocol/api-keys.ts'
+import { errorName } from '../../../protocol/errors.ts'
+import { ControlRecordType } from '../../../protocol/records/control-records.ts'
+import { AclOperation, ResourceType } from '../../../security/authorizer.ts'
+import { formatTimestamp } from '../annotate/timestamp.ts'
 
 /** Maximum number of bytes shown as text. */
 const MAX_TEXT = 200

@@ -1,8 +1,8 @@
-import { isSecretConfig } from '../../../broker/config/config-description.js'
-import { HIDDEN } from '../../../metadata/config/parse.js'
-import { ConfigResourceType } from '../../../metadata/config/resource.js'
-import { METADATA_TOPIC } from '../../../protocol/metadata-topic.js'
-import type { Annotation } from '../annotate/annotation.js'
+import { isSecretConfig } from '../../../broker/config/config-description.ts'
+import { HIDDEN } from '../../../metadata/config/parse.ts'
+import { ConfigResourceType } from '../../../metadata/config/resource.ts'
+import { METADATA_TOPIC } from '../../../protocol/metadata-topic.ts'
+import type { Annotation } from '../annotate/annotation.ts'
 
 /** Messages that set configuration values. */
 const HAS_CONFIGS = /AlterConfigs|^ConfigRecord/

@@ -1,4 +1,4 @@
-import type { Segment } from './segment.js'
+import type { Segment } from './segment.ts'
 
 /** Maximum number of out-of-order segments buffered while earlier ones are missing. */
 const MAX_OUT_OF_ORDER = 256
@@ -18,12 +18,14 @@ interface BufferedSegment {
 /** Reassembles one direction of a TCP connection, reordering segments and dropping duplicates. */
 export class ByteStream {
   #outOfOrder: BufferedSegment[] = []
+  private next: number
+  private readonly sink: ByteSink
 
   /** @param next the sequence number of the first byte */
-  constructor(
-    private next: number,
-    private readonly sink: ByteSink,
-  ) {}
+  constructor(next: number, sink: ByteSink) {
+    this.next = next
+    this.sink = sink
+  }
 
   add(segment: Segment): void {
     const length = segment.payload.length + segment.missing

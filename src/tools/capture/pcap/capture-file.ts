@@ -1,10 +1,10 @@
-import { systemClock } from '../../../env/time/clock.js'
-import { Capture, type CaptureOptions, DEFAULT_LIMITS } from '../capture.js'
-import { KafkaConnection } from './kafka-connection.js'
-import { type Packet, PacketReader } from './packets.js'
-import { type Segment, segmentOf } from './segment.js'
+import { systemClock } from '../../../env/time/clock.ts'
+import { Capture, type CaptureOptions, DEFAULT_LIMITS } from '../capture.ts'
+import { KafkaConnection } from './kafka-connection.ts'
+import { type Packet, PacketReader } from './packets.ts'
+import { type Segment, segmentOf } from './segment.ts'
 
-export { CaptureFileError } from './packets.js'
+export { CaptureFileError } from './packets.ts'
 
 /** Maximum number of connections tracked at a time. The oldest is evicted first. */
 const MAX_CONNECTIONS = 1000

@@ -1,12 +1,12 @@
-import type { FrameListener } from '../../../network/frame-listener.js'
-import type { Peer } from '../../../network/handler.js'
-import { newPeer } from '../../../network/peer.js'
-import { apis } from '../../../protocol/apis.js'
-import { SIZE_BYTES } from '../../../protocol/big-endian.js'
-import { annotateRequest } from '../annotate/frame.js'
-import { FrameSplitter, type SplitFrame, sized } from '../frame-splitter.js'
-import { ByteStream } from './byte-stream.js'
-import type { Segment } from './segment.js'
+import type { FrameListener } from '../../../network/frame-listener.ts'
+import type { Peer } from '../../../network/handler.ts'
+import { newPeer } from '../../../network/peer.ts'
+import { apis } from '../../../protocol/apis.ts'
+import { SIZE_BYTES } from '../../../protocol/big-endian.ts'
+import { annotateRequest } from '../annotate/frame.ts'
+import { FrameSplitter, type SplitFrame, sized } from '../frame-splitter.ts'
+import { ByteStream } from './byte-stream.ts'
+import type { Segment } from './segment.ts'
 
 /** Maximum number of pending correlation ids. */
 const MAX_PENDING = 1000
@@ -41,8 +41,11 @@ export class KafkaConnection {
   #initiator: string | undefined
   readonly #pendingIds = new Set<number>()
   #peer: Peer | undefined
+  private readonly options: KafkaConnectionOptions
 
-  constructor(private readonly options: KafkaConnectionOptions) {}
+  constructor(options: KafkaConnectionOptions) {
+    this.options = options
+  }
 
   get isKafka(): boolean {
     return this.#peer !== undefined

@@ -40,8 +40,11 @@ type Take = (bytes: Buffer, onPacket: (packet: Packet) => void) => number
 export class PacketReader {
   #rest = Buffer.alloc(0)
   #take: Take | undefined
+  private readonly onPacket: (packet: Packet) => void
 
-  constructor(private readonly onPacket: (packet: Packet) => void) {}
+  constructor(onPacket: (packet: Packet) => void) {
+    this.onPacket = onPacket
+  }
 
   /** Whether the input so far ends at a packet boundary. */
   get isComplete(): boolean {
@@ -176,10 +179,13 @@ function interfaceOf(integers: Integers): Interface {
 
 /** Reads integers in the file's byte order. Returns 0 past the end. */
 class Integers {
-  constructor(
-    readonly bytes: Buffer,
-    private readonly isLittle: boolean,
-  ) {}
+  readonly bytes: Buffer
+  private readonly isLittle: boolean
+
+  constructor(bytes: Buffer, isLittle: boolean) {
+    this.bytes = bytes
+    this.isLittle = isLittle
+  }
 
   uint16(at: number): number {
     if (at + 2 > this.bytes.length) return 0

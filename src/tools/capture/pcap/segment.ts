@@ -1,5 +1,5 @@
-import type { NetworkAddress } from '../../../env/net/network.js'
-import type { Packet } from './packets.js'
+import type { NetworkAddress } from '../../../env/net/network.ts'
+import type { Packet } from './packets.ts'
 
 /** A TCP segment. */
 export interface Segment {

@@ -1,7 +1,7 @@
-import { SIZE_BYTES } from '../../../protocol/big-endian.js'
-import type { CapturedConnection, Exchange, Frame } from '../exchange.js'
-import { addressBytes, type Endpoint, packetOf } from './packet-builder.js'
-import { PcapngWriter } from './pcapng-writer.js'
+import { SIZE_BYTES } from '../../../protocol/big-endian.ts'
+import type { CapturedConnection, Exchange, Frame } from '../exchange.ts'
+import { addressBytes, type Endpoint, packetOf } from './packet-builder.ts'
+import { PcapngWriter } from './pcapng-writer.ts'
 
 /** Wireshark decodes traffic on this port as Kafka. */
 const KAFKA_PORT = 9092

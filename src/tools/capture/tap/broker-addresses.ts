@@ -1,15 +1,15 @@
-import { ApiKey } from '../../../protocol/api-keys.js'
-import { type Api, apis } from '../../../protocol/apis.js'
-import { type Fields, structFields } from '../../../protocol/codec/field.js'
+import { ApiKey } from '../../../protocol/api-keys.ts'
+import { type Api, apis } from '../../../protocol/apis.ts'
+import { type Fields, structFields } from '../../../protocol/codec/field.ts'
 import {
   encodeResponseFrame,
   ResponseHeader,
   responseHeaderVersion,
   responseVersion,
-} from '../../../protocol/codec/headers.js'
-import { DecodeError, decode } from '../../../protocol/codec/index.js'
-import { hasVersion } from '../../../protocol/codec/message.js'
-import type { ApiVersionsResponse } from '../../../protocol/schema/api-versions.js'
+} from '../../../protocol/codec/headers.ts'
+import { DecodeError, decode } from '../../../protocol/codec/index.ts'
+import { hasVersion } from '../../../protocol/codec/message.ts'
+import type { ApiVersionsResponse } from '../../../protocol/schema/api-versions.ts'
 
 /** A broker address in a response. It is modified in place before the response is re-encoded. */
 export interface BrokerAddress {

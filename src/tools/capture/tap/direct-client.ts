@@ -1,10 +1,10 @@
-import type { NodeClient } from '../../../client/node-client.js'
-import { sizePrefix } from '../../../client/socket-connection.js'
-import { expectsResponse } from '../../../client/socket-transport.js'
-import type { NetworkSocket } from '../../../env/net/network.js'
-import type { Clock } from '../../../env/time/clock.js'
-import { newPeer } from '../../../network/peer.js'
-import { FrameReporter } from './frame-reporter.js'
+import type { NodeClient } from '../../../client/node-client.ts'
+import { sizePrefix } from '../../../client/socket-connection.ts'
+import { expectsResponse } from '../../../client/socket-transport.ts'
+import type { NetworkSocket } from '../../../env/net/network.ts'
+import type { Clock } from '../../../env/time/clock.ts'
+import { newPeer } from '../../../network/peer.ts'
+import { FrameReporter } from './frame-reporter.ts'
 
 const RESPONSE_TIMEOUT_MS = 30_000
 /** A response that pauses for this long is reported as incomplete. */

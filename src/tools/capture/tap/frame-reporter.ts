@@ -1,15 +1,15 @@
-import { CLOSED_WITHOUT_RESPONSE } from '../../../client/connection-errors.js'
-import { foreignProtocol, foreignProtocolCode } from '../../../network/foreign-protocol.js'
-import type { FrameListener } from '../../../network/frame-listener.js'
-import type { Peer } from '../../../network/handler.js'
-import { ApiKey } from '../../../protocol/api-keys.js'
-import { apis } from '../../../protocol/apis.js'
-import { SIZE_BYTES } from '../../../protocol/big-endian.js'
-import { diagnoseFrame } from '../../../protocol/mistakes/diagnose.js'
-import { counted } from '../../../util/format.js'
-import { contentOf } from '../content.js'
-import { FrameSplitter, sized } from '../frame-splitter.js'
-import type { ResponseForwarder } from './response-forwarder.js'
+import { CLOSED_WITHOUT_RESPONSE } from '../../../client/connection-errors.ts'
+import { foreignProtocol, foreignProtocolCode } from '../../../network/foreign-protocol.ts'
+import type { FrameListener } from '../../../network/frame-listener.ts'
+import type { Peer } from '../../../network/handler.ts'
+import { ApiKey } from '../../../protocol/api-keys.ts'
+import { apis } from '../../../protocol/apis.ts'
+import { SIZE_BYTES } from '../../../protocol/big-endian.ts'
+import { diagnoseFrame } from '../../../protocol/mistakes/diagnose.ts'
+import { counted } from '../../../util/format.ts'
+import { contentOf } from '../content.ts'
+import { FrameSplitter, sized } from '../frame-splitter.ts'
+import type { ResponseForwarder } from './response-forwarder.ts'
 
 /** Maximum bytes captured per request or response. */
 const MAX_CAPTURED_BYTES = 256 * 1024
@@ -23,12 +23,12 @@ export class FrameReporter {
   #unframed: Buffer | undefined
   #pending = 0
   #isDropped = false
+  private readonly peer: Peer
+  private readonly listener: FrameListener
 
-  constructor(
-    private readonly peer: Peer,
-    private readonly listener: FrameListener,
-    onRequest?: (request: Buffer) => void,
-  ) {
+  constructor(peer: Peer, listener: FrameListener, onRequest?: (request: Buffer) => void) {
+    this.peer = peer
+    this.listener = listener
     const isFrame = () => true
     this.#requests = new FrameSplitter(isFrame, MAX_CAPTURED_BYTES, ({ bytes, length }) => {
       const isRequest = contentOf(bytes, true) === 'request'

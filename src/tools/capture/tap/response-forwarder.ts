@@ -1,10 +1,10 @@
-import { SIZE_BYTES } from '../../../protocol/big-endian.js'
+import { SIZE_BYTES } from '../../../protocol/big-endian.ts'
 import {
   type BrokerAddress,
   mayContainBrokerAddresses,
   parseRewritableResponse,
   type RewritableResponse,
-} from './broker-addresses.js'
+} from './broker-addresses.ts'
 
 /** Larger responses are streamed through without address rewriting. */
 const MAX_BUFFERED_BYTES = 64 * 1024 * 1024
@@ -54,8 +54,11 @@ export class ResponseForwarder {
   #deferred: Buffer[] | undefined
   /** Output is batched so that a response that arrived in one chunk leaves in one write. */
   readonly #ready: Buffer[] = []
+  private readonly options: ResponseForwarderOptions
 
-  constructor(private readonly options: ResponseForwarderOptions) {}
+  constructor(options: ResponseForwarderOptions) {
+    this.options = options
+  }
 
   /** Whether the caller should pause reading from the broker. */
   get isBusy(): boolean {

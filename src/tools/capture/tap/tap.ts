@@ -1,19 +1,19 @@
-import { LogRateLimiter } from '../../../env/log-rate-limiter.js'
-import type { Logger } from '../../../env/logger.js'
-import { addressText } from '../../../env/net/address-text.js'
+import { LogRateLimiter } from '../../../env/log-rate-limiter.ts'
+import type { Logger } from '../../../env/logger.ts'
+import { addressText } from '../../../env/net/address-text.ts'
 import {
   type Network,
   type NetworkAddress,
   NetworkError,
   type NetworkListener,
   type NetworkSocket,
-} from '../../../env/net/network.js'
-import type { TlsClient } from '../../../env/net/tls.js'
-import type { Clock } from '../../../env/time/clock.js'
-import type { FrameListener } from '../../../network/frame-listener.js'
-import { newPeer } from '../../../network/peer.js'
-import type { BrokerAddress } from './broker-addresses.js'
-import { TappedConnection } from './tapped-connection.js'
+} from '../../../env/net/network.ts'
+import type { TlsClient } from '../../../env/net/tls.ts'
+import type { Clock } from '../../../env/time/clock.ts'
+import type { FrameListener } from '../../../network/frame-listener.ts'
+import { newPeer } from '../../../network/peer.ts'
+import type { BrokerAddress } from './broker-addresses.ts'
+import { TappedConnection } from './tapped-connection.ts'
 
 /** Maximum number of proxied brokers and controllers. Further addresses are not rewritten. */
 const MAX_PORTS = 1000
@@ -64,8 +64,10 @@ export class Tap {
   #lastConnection = 0
   #nextPort: number
   #isClosed = false
+  private readonly options: TapOptions
 
-  private constructor(private readonly options: TapOptions) {
+  private constructor(options: TapOptions) {
+    this.options = options
     this.#unreachableLog = new LogRateLimiter(options.clock, LOG_RATE_LIMIT)
     this.#nextPort = options.port + 1
   }

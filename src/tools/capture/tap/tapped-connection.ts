@@ -1,10 +1,10 @@
-import type { NetworkSocket } from '../../../env/net/network.js'
-import type { Clock, Timer } from '../../../env/time/clock.js'
-import { nextTick } from '../../../env/time/machine-time.js'
-import type { FrameListener } from '../../../network/frame-listener.js'
-import { newPeer } from '../../../network/peer.js'
-import { FrameReporter } from './frame-reporter.js'
-import { ResponseForwarder, type ResponseForwarderOptions } from './response-forwarder.js'
+import type { NetworkSocket } from '../../../env/net/network.ts'
+import type { Clock, Timer } from '../../../env/time/clock.ts'
+import { nextTick } from '../../../env/time/machine-time.ts'
+import type { FrameListener } from '../../../network/frame-listener.ts'
+import { newPeer } from '../../../network/peer.ts'
+import { FrameReporter } from './frame-reporter.ts'
+import { ResponseForwarder, type ResponseForwarderOptions } from './response-forwarder.ts'
 
 /** Reading from one side pauses while more than this is queued for the other. */
 const MAX_QUEUED_BYTES = 1024 * 1024
@@ -33,11 +33,12 @@ export class TappedConnection {
   readonly #connecting = new AbortController()
   readonly #responses: ResponseForwarder
   #reporter: FrameReporter | undefined
+  private readonly client: NetworkSocket
+  private readonly options: TappedOptions
 
-  constructor(
-    private readonly client: NetworkSocket,
-    private readonly options: TappedOptions,
-  ) {
+  constructor(client: NetworkSocket, options: TappedOptions) {
+    this.client = client
+    this.options = options
     this.#responses = new ResponseForwarder({
       ...options,
       send: (pieces) => {

@@ -1,14 +1,14 @@
-import { absolutePath } from '../../../env/disk/absolute-path.js'
-import { readNamedFile } from '../../../env/disk/host-files.js'
-import { resolveConfigVariables } from '../../../metadata/config/config-providers.js'
-import { parseProperties } from '../../../protocol/java/properties.js'
-import { textOrLatin1 } from '../../../util/text.js'
+import { absolutePath } from '../../../env/disk/absolute-path.ts'
+import { readNamedFile } from '../../../env/disk/host-files.ts'
+import { resolveConfigVariables } from '../../../metadata/config/config-providers.ts'
+import { parseProperties } from '../../../protocol/java/properties.ts'
+import { textOrLatin1 } from '../../../util/text.ts'
 import {
   isLibrdkafkaFile,
   parseLibrdkafkaProperties,
-} from '../../cluster-client/login/librdkafka-properties.js'
-import type { CommandSyntax, UncheckedArguments } from '../parsing/parser.js'
-import { printError } from '../terminal/terminal.js'
+} from '../../cluster-client/login/librdkafka-properties.ts'
+import type { CommandSyntax, UncheckedArguments } from '../parsing/parser.ts'
+import { printError } from '../terminal/terminal.ts'
 
 /** Kafka client settings, as in a `--command-config` file. */
 export type ClientProperties = ReadonlyMap<string, string>

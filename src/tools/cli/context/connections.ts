@@ -1,27 +1,27 @@
-import { isRetriablePartitionError } from '../../../client/retry.js'
-import type { SocketTransportOptions } from '../../../client/socket-transport.js'
-import { systemNetwork } from '../../../env/net/node-network.js'
-import { systemRandom } from '../../../env/random.js'
-import { systemClock } from '../../../env/time/clock.js'
-import { once } from '../../../protocol/once.js'
-import { isQuorumLost, LOST_QUORUM_TEXT } from '../../admin/quorum.js'
-import { ActiveController } from '../../cluster-client/active-controller.js'
-import { ClusterClient, UnreachableError } from '../../cluster-client/cluster-client.js'
-import { clientSecurity } from '../../cluster-client/login/client-config.js'
-import { ALIAS_FILE, bootstrapAddresses } from '../discovery/bootstrap.js'
-import { resolveControlToken } from '../discovery/control-token.js'
-import { DEFAULT_ADDRESS } from '../discovery/default-address.js'
-import { findControlToken } from '../discovery/local-brokers.js'
-import { findProject } from '../discovery/project-discovery.js'
-import { chooseTarget, type Target } from '../discovery/target.js'
-import type { Environment } from '../parsing/environment.js'
-import { UsageError } from '../parsing/usage.js'
-import type { ConnectionOption, Connections } from './command.js'
-import { type ClientProperties, readClientConfig } from './command-config.js'
-import { ControlClient, controlUrl, hasControlUrl } from './control-client.js'
-import { ControlRoute } from './control-route.js'
-import { KafkaOperations } from './kafka-operations.js'
-import type { TargetGuard } from './target-guard.js'
+import { isRetriablePartitionError } from '../../../client/retry.ts'
+import type { SocketTransportOptions } from '../../../client/socket-transport.ts'
+import { systemNetwork } from '../../../env/net/node-network.ts'
+import { systemRandom } from '../../../env/random.ts'
+import { systemClock } from '../../../env/time/clock.ts'
+import { once } from '../../../protocol/once.ts'
+import { isQuorumLost, LOST_QUORUM_TEXT } from '../../admin/quorum.ts'
+import { ActiveController } from '../../cluster-client/active-controller.ts'
+import { ClusterClient, UnreachableError } from '../../cluster-client/cluster-client.ts'
+import { clientSecurity } from '../../cluster-client/login/client-config.ts'
+import { ALIAS_FILE, bootstrapAddresses } from '../discovery/bootstrap.ts'
+import { resolveControlToken } from '../discovery/control-token.ts'
+import { DEFAULT_ADDRESS } from '../discovery/default-address.ts'
+import { findControlToken } from '../discovery/local-brokers.ts'
+import { findProject } from '../discovery/project-discovery.ts'
+import { chooseTarget, type Target } from '../discovery/target.ts'
+import type { Environment } from '../parsing/environment.ts'
+import { UsageError } from '../parsing/usage.ts'
+import type { ConnectionOption, Connections } from './command.ts'
+import { type ClientProperties, readClientConfig } from './command-config.ts'
+import { ControlClient, controlUrl, hasControlUrl } from './control-client.ts'
+import { ControlRoute } from './control-route.ts'
+import { KafkaOperations } from './kafka-operations.ts'
+import type { TargetGuard } from './target-guard.ts'
 
 interface ClientOverrides extends Partial<Omit<SocketTransportOptions, 'security'>> {
   /** The security settings to use without `--command-config`. */
@@ -37,14 +37,25 @@ export class LazyConnections implements Connections {
   #timedRoute: ControlRoute | undefined
   #kafka: Promise<KafkaOperations> | undefined
   #controller: Promise<ActiveController> | undefined
+  private readonly option: (name: ConnectionOption) => string | undefined
+  readonly environment: Environment
+  private readonly client: ClientOverrides
+  private readonly guard: TargetGuard | undefined
+  private readonly onCommandConfig: ((properties: ClientProperties) => void) | undefined
 
   constructor(
-    private readonly option: (name: ConnectionOption) => string | undefined,
-    readonly environment: Environment,
-    private readonly client: ClientOverrides = {},
-    private readonly guard?: TargetGuard,
-    private readonly onCommandConfig?: (properties: ClientProperties) => void,
-  ) {}
+    option: (name: ConnectionOption) => string | undefined,
+    environment: Environment,
+    client: ClientOverrides = {},
+    guard?: TargetGuard,
+    onCommandConfig?: (properties: ClientProperties) => void,
+  ) {
+    this.option = option
+    this.environment = environment
+    this.client = client
+    this.guard = guard
+    this.onCommandConfig = onCommandConfig
+  }
 
   get api(): ControlClient {
     const url = controlUrl(this.option('control'), this.environment)

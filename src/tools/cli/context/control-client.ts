@@ -1,7 +1,7 @@
-import { API_HEADER, BINARY_TYPE, COMMAND_USER_AGENT } from '../../embedded/control/endpoint.js'
-import { findEnclosingProject } from '../discovery/project-discovery.js'
-import type { Environment } from '../parsing/environment.js'
-import { UsageError } from '../parsing/usage.js'
+import { API_HEADER, BINARY_TYPE, COMMAND_USER_AGENT } from '../../embedded/control/endpoint.ts'
+import { findEnclosingProject } from '../discovery/project-discovery.ts'
+import type { Environment } from '../parsing/environment.ts'
+import { UsageError } from '../parsing/usage.ts'
 
 const LOCALHOST = 'http://127.0.0.1'
 const CONTROL_VARIABLE = 'SAMSA_CONTROL_URL'
@@ -9,23 +9,25 @@ const HOST_AND_PORT = /^(\[[^\]/]+\]|[^:/]+):\d{1,5}$/
 
 /** The control API is unreachable or rejected a request. */
 export class ControlApiError extends Error {
+  readonly code: string | undefined
+
   /** @param code the API's error code; undefined if there was no valid response */
-  constructor(
-    message: string,
-    readonly code: string | undefined,
-    options?: ErrorOptions,
-  ) {
+  constructor(message: string, code: string | undefined, options?: ErrorOptions) {
     super(message, options)
+    this.code = code
     this.name = 'ControlApiError'
   }
 }
 
 /** An HTTP client for a broker's control API. The caller names each response's model as `T`. */
 export class ControlClient {
-  constructor(
-    readonly url: string,
-    private readonly token?: () => Promise<string | undefined>,
-  ) {}
+  readonly url: string
+  private readonly token: (() => Promise<string | undefined>) | undefined
+
+  constructor(url: string, token?: () => Promise<string | undefined>) {
+    this.url = url
+    this.token = token
+  }
 
   get<T>(path: string, query: Readonly<Record<string, unknown>> = {}): Promise<T> {
     return this.#request('GET', `${path}${queryText(query)}`)

@@ -5,20 +5,24 @@ import type {
   NetworkAddress,
   NetworkSocket,
   SocketListener,
-} from '../../../env/net/network.js'
-import { BINARY_TYPE, KAFKA_PATH, TIME_BYTES } from '../../embedded/control/endpoint.js'
-import type { KafkaEntry } from '../../embedded/control/routes/kafka.js'
-import { ControlApiError, type ControlClient } from './control-client.js'
+} from '../../../env/net/network.ts'
+import { BINARY_TYPE, KAFKA_PATH, TIME_BYTES } from '../../embedded/control/endpoint.ts'
+import type { KafkaEntry } from '../../embedded/control/routes/kafka.ts'
+import { ControlApiError, type ControlClient } from './control-client.ts'
 
 const SIZE_BYTES = 4
 
 export class ControlRoute implements Network {
-  private constructor(
-    private readonly api: ControlClient,
-    readonly entry: KafkaEntry,
-    /** The broker's virtual time at its last response; undefined if it has the system's time. */
-    public virtualMs: number | undefined,
-  ) {}
+  private readonly api: ControlClient
+  readonly entry: KafkaEntry
+  /** The broker's virtual time at its last response; undefined if it has the system's time. */
+  virtualMs: number | undefined
+
+  private constructor(api: ControlClient, entry: KafkaEntry, virtualMs: number | undefined) {
+    this.api = api
+    this.entry = entry
+    this.virtualMs = virtualMs
+  }
 
   /** @throws ControlApiError */
   static async open(api: ControlClient): Promise<ControlRoute> {
@@ -60,11 +64,13 @@ class ControlSocket implements NetworkSocket {
   sentBytes = 0
   #listener: SocketListener | undefined
   #last: Promise<void> = Promise.resolve()
+  readonly remote: NetworkAddress
+  private readonly exchange: (frame: Buffer) => Promise<Buffer>
 
-  constructor(
-    readonly remote: NetworkAddress,
-    private readonly exchange: (frame: Buffer) => Promise<Buffer>,
-  ) {}
+  constructor(remote: NetworkAddress, exchange: (frame: Buffer) => Promise<Buffer>) {
+    this.remote = remote
+    this.exchange = exchange
+  }
 
   start(listener: SocketListener): void {
     this.#listener = listener

@@ -1,40 +1,40 @@
-import { isInternalTopic } from '../../../broker/internal-topic.js'
-import { isRetriablePartitionError } from '../../../client/retry.js'
-import type { Clock } from '../../../env/time/clock.js'
-import type { ConfigResourceType } from '../../../metadata/config/resource.js'
-import { ErrorCode, KafkaError } from '../../../protocol/errors.js'
-import { mapInBatches } from '../../../util/map-in-batches.js'
-import { Admin } from '../../admin/admin.js'
-import { applyInOrder, type Change, withFailureNote } from '../../admin/changes.js'
-import { configTexts } from '../../admin/config-texts.js'
-import { byName, ConfigSource, visibleTopicConfigs } from '../../admin/configs.js'
-import { requireEmpty } from '../../admin/groups.js'
-import { type Listing, requireComplete } from '../../admin/inspect/coordinators.js'
-import { describeGroup, describeVisibleGroup, groupIdListing } from '../../admin/inspect/groups.js'
-import { InspectedGroup } from '../../admin/inspect/inspected-group.js'
-import { shareProgress } from '../../admin/inspect/share-groups.js'
-import { transactionListing } from '../../admin/inspect/transactions.js'
-import type { NewTopic } from '../../admin/models.js'
-import { missingModel, partitionModel, topicSummary } from '../../admin/models.js'
-import type { OffsetsByTopic } from '../../admin/offsets-by-topic.js'
-import { commitsOf } from '../../admin/offsets-by-topic.js'
-import { partitionViews } from '../../admin/partitions.js'
-import type { GroupDescription } from '../../admin/views.js'
-import { type ClusterClient, unknownPartitionError } from '../../cluster-client/cluster-client.js'
-import { partitionsOf, requireKnown } from '../../cluster-client/metadata.js'
-import type { Of } from '../../http/schema.js'
-import { PURGE_NEEDS_DELETE_POLICY } from '../../protocol-reference/error-remedies.js'
-import type { RecordSeed } from '../../record-io/values/record-seed.js'
-import { IdempotentProducer } from '../../record-io/write/idempotent-producer.js'
-import { PackedRecords } from '../../record-io/write/packed-records.js'
-import { prepareRecord } from '../../record-io/write/produce-records.js'
+import { isInternalTopic } from '../../../broker/internal-topic.ts'
+import { isRetriablePartitionError } from '../../../client/retry.ts'
+import type { Clock } from '../../../env/time/clock.ts'
+import type { ConfigResourceType } from '../../../metadata/config/resource.ts'
+import { ErrorCode, KafkaError } from '../../../protocol/errors.ts'
+import { mapInBatches } from '../../../util/map-in-batches.ts'
+import { Admin } from '../../admin/admin.ts'
+import { applyInOrder, type Change, withFailureNote } from '../../admin/changes.ts'
+import { configTexts } from '../../admin/config-texts.ts'
+import { byName, ConfigSource, visibleTopicConfigs } from '../../admin/configs.ts'
+import { requireEmpty } from '../../admin/groups.ts'
+import { type Listing, requireComplete } from '../../admin/inspect/coordinators.ts'
+import { describeGroup, describeVisibleGroup, groupIdListing } from '../../admin/inspect/groups.ts'
+import { InspectedGroup } from '../../admin/inspect/inspected-group.ts'
+import { shareProgress } from '../../admin/inspect/share-groups.ts'
+import { transactionListing } from '../../admin/inspect/transactions.ts'
+import type { NewTopic } from '../../admin/models.ts'
+import { missingModel, partitionModel, topicSummary } from '../../admin/models.ts'
+import type { OffsetsByTopic } from '../../admin/offsets-by-topic.ts'
+import { commitsOf } from '../../admin/offsets-by-topic.ts'
+import { partitionViews } from '../../admin/partitions.ts'
+import type { GroupDescription } from '../../admin/views.ts'
+import { type ClusterClient, unknownPartitionError } from '../../cluster-client/cluster-client.ts'
+import { partitionsOf, requireKnown } from '../../cluster-client/metadata.ts'
+import type { Of } from '../../http/schema.ts'
+import { PURGE_NEEDS_DELETE_POLICY } from '../../protocol-reference/error-remedies.ts'
+import type { RecordSeed } from '../../record-io/values/record-seed.ts'
+import { IdempotentProducer } from '../../record-io/write/idempotent-producer.ts'
+import { PackedRecords } from '../../record-io/write/packed-records.ts'
+import { prepareRecord } from '../../record-io/write/produce-records.ts'
 import {
   Partitioner,
   type PartitionRows,
   type ProducedBatch,
   TopicWriter,
   type TrackBatch,
-} from '../../record-io/write/topic-writer.js'
+} from '../../record-io/write/topic-writer.ts'
 
 export type TopicToCreate = Of<typeof NewTopic> & { readonly replicationFactor?: number }
 
@@ -49,13 +49,15 @@ const DONE = { done: true }
 export class KafkaOperations {
   readonly #admin: Admin
   #producer: IdempotentProducer | undefined
+  readonly brokers: ClusterClient
+  /** Used for timeouts and record timestamps. */
+  private readonly clock: Clock
+  private readonly recordTimeMs
 
-  constructor(
-    readonly brokers: ClusterClient,
-    /** Used for timeouts and record timestamps. */
-    private readonly clock: Clock,
-    private readonly recordTimeMs = (): number => clock.now(),
-  ) {
+  constructor(brokers: ClusterClient, clock: Clock, recordTimeMs = (): number => clock.now()) {
+    this.brokers = brokers
+    this.clock = clock
+    this.recordTimeMs = recordTimeMs
     this.#admin = new Admin(() => brokers)
   }
 

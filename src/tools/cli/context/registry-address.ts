@@ -1,6 +1,6 @@
-import { RemoteSchemas } from '../../schema-registry/remote-schemas.js'
-import { UsageError } from '../parsing/usage.js'
-import type { ClientProperties } from './command-config.js'
+import { RemoteSchemas } from '../../schema-registry/remote-schemas.ts'
+import { UsageError } from '../parsing/usage.ts'
+import type { ClientProperties } from './command-config.ts'
 
 export const URL_PROPERTY = 'schema.registry.url'
 export const LOGIN_PROPERTIES = ['basic.auth.user.info', 'schema.registry.basic.auth.user.info']

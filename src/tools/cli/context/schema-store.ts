@@ -1,22 +1,22 @@
-import { absolutePath } from '../../../env/disk/absolute-path.js'
-import { readNamedFile } from '../../../env/disk/host-files.js'
-import { silentLogger } from '../../../env/logger.js'
-import { systemClocks } from '../../../env/time/clock.js'
-import { ConfigResourceType, SAMSA_MARKER } from '../../../metadata/config/resource.js'
-import { once } from '../../../protocol/once.js'
+import { absolutePath } from '../../../env/disk/absolute-path.ts'
+import { readNamedFile } from '../../../env/disk/host-files.ts'
+import { silentLogger } from '../../../env/logger.ts'
+import { systemClocks } from '../../../env/time/clock.ts'
+import { ConfigResourceType, SAMSA_MARKER } from '../../../metadata/config/resource.ts'
+import { once } from '../../../protocol/once.ts'
 import {
   DescribeConfigsRequest,
   DescribeConfigsResponse,
-} from '../../../protocol/schema/describe-configs.js'
-import { textOf } from '../../../util/text.js'
-import { requireNoOtherWriter } from '../../schema-registry/administration.js'
-import { Formats } from '../../schema-registry/formats.js'
-import { SCHEMAS_TOPIC } from '../../schema-registry/model.js'
-import { SchemaRegistry } from '../../schema-registry/registry.js'
-import type { Registry } from '../../schema-registry/review.js'
-import type { Value } from '../parsing/options.js'
-import type { CommandContext } from './command.js'
-import { remoteRegistry } from './registry-address.js'
+} from '../../../protocol/schema/describe-configs.ts'
+import { textOf } from '../../../util/text.ts'
+import { requireNoOtherWriter } from '../../schema-registry/administration.ts'
+import { Formats } from '../../schema-registry/formats.ts'
+import { SCHEMAS_TOPIC } from '../../schema-registry/model.ts'
+import { SchemaRegistry } from '../../schema-registry/registry.ts'
+import type { Registry } from '../../schema-registry/review.ts'
+import type { Value } from '../parsing/options.ts'
+import type { CommandContext } from './command.ts'
+import { remoteRegistry } from './registry-address.ts'
 
 /** The registry of `--schema-registry` or of `--command-config`, or else the `_schemas` topic. */
 export interface SchemaStore extends Registry {

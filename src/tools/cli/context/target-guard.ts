@@ -1,24 +1,26 @@
-import { shellQuote } from '../../../util/shell-quote.js'
-import type { BrokerState } from '../discovery/broker-record.js'
-import { findLockedDirectory } from '../discovery/data-directory.js'
-import { otherOwnerOf } from '../discovery/ownership.js'
+import { shellQuote } from '../../../util/shell-quote.ts'
+import type { BrokerState } from '../discovery/broker-record.ts'
+import { findLockedDirectory } from '../discovery/data-directory.ts'
+import { otherOwnerOf } from '../discovery/ownership.ts'
 import {
   describeIgnoredFiles,
   findProject,
   findProjectData,
-} from '../discovery/project-discovery.js'
-import type { Target } from '../discovery/target.js'
+} from '../discovery/project-discovery.ts'
+import type { Target } from '../discovery/target.ts'
 
 export type DataEffect = 'reads' | 'writes' | 'deletes'
 
 /** Reports the choices of a broker and a user that a command's caller may not expect. */
 export class TargetGuard {
   #hasReportedProject = false
+  private readonly notify: (message: string) => void
+  private readonly effect: DataEffect
 
-  constructor(
-    private readonly notify: (message: string) => void,
-    private readonly effect: DataEffect,
-  ) {}
+  constructor(notify: (message: string) => void, effect: DataEffect) {
+    this.notify = notify
+    this.effect = effect
+  }
 
   /** @throws Error if the command could change the data of another broker than the project's */
   async checkProject({ bootstrap, isExplicit, broker, isReached }: Target): Promise<void> {

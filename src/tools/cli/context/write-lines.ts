@@ -1,4 +1,4 @@
-import type { CommandHost } from './command.js'
+import type { CommandHost } from './command.ts'
 
 /** The number of characters after which lines are written. All of them may not fit into one string. */
 const CHUNK_LENGTH = 1_000_000

@@ -1,13 +1,13 @@
-import { absolutePath } from '../../../env/disk/absolute-path.js'
-import { namedPathType } from '../../../env/disk/host-files.js'
-import { NodeDisk } from '../../../env/disk/node-disk.js'
-import { parseAddress } from '../../../env/net/address-text.js'
-import type { NetworkAddress } from '../../../env/net/network.js'
-import { parseProperties } from '../../../protocol/java/properties.js'
-import { textOrLatin1 } from '../../../util/text.js'
-import type { Environment } from '../parsing/environment.js'
-import { UsageError } from '../parsing/usage.js'
-import { DEFAULT_HOST, DEFAULT_PORT } from './default-address.js'
+import { absolutePath } from '../../../env/disk/absolute-path.ts'
+import { namedPathType } from '../../../env/disk/host-files.ts'
+import { NodeDisk } from '../../../env/disk/node-disk.ts'
+import { parseAddress } from '../../../env/net/address-text.ts'
+import type { NetworkAddress } from '../../../env/net/network.ts'
+import { parseProperties } from '../../../protocol/java/properties.ts'
+import { textOrLatin1 } from '../../../util/text.ts'
+import type { Environment } from '../parsing/environment.ts'
+import { UsageError } from '../parsing/usage.ts'
+import { DEFAULT_HOST, DEFAULT_PORT } from './default-address.ts'
 
 /** Kafka's clients ignore a prefix such as `PLAINTEXT://`. With an HTTP scheme, it is a mistake. */
 const LISTENER_NAME = /^(?!https?:)[\w.%-]+:\/\//

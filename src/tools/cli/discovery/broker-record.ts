@@ -1,21 +1,21 @@
 import { dirname, resolve } from 'node:path'
-import { type Disk, DiskError } from '../../../env/disk/disk.js'
-import { isLocked } from '../../../env/disk/disk-lock.js'
-import { isPrivateFile, writePrivateFile } from '../../../env/disk/host-files.js'
-import { NodeDisk } from '../../../env/disk/node-disk.js'
-import { parseAddress } from '../../../env/net/address-text.js'
-import { isAlive, terminate } from '../../../env/process/processes.js'
-import { processStartTime } from '../../../env/process/start-time.js'
-import { pause, systemClock } from '../../../env/time/clock.js'
-import { BROKER_RECORD_FILE } from '../../../storage/file-names.js'
-import type { ProfileName } from '../../embedded/options/profiles.js'
-import type { StricterSetting } from '../../embedded/seed/cleanup-hold.js'
-import type { SeedDifference } from '../../embedded/seed/seed-comparison.js'
-import type { Environment } from '../parsing/environment.js'
-import { findLockedDirectory } from './data-directory.js'
-import type { BrokerProject } from './project-discovery.js'
-import type { LoginFiles } from './started.js'
-import { listStateDirectories, loginDirectoryName } from './state-directory.js'
+import { type Disk, DiskError } from '../../../env/disk/disk.ts'
+import { isLocked } from '../../../env/disk/disk-lock.ts'
+import { isPrivateFile, writePrivateFile } from '../../../env/disk/host-files.ts'
+import { NodeDisk } from '../../../env/disk/node-disk.ts'
+import { parseAddress } from '../../../env/net/address-text.ts'
+import { isAlive, terminate } from '../../../env/process/processes.ts'
+import { processStartTime } from '../../../env/process/start-time.ts'
+import { pause, systemClock } from '../../../env/time/clock.ts'
+import { BROKER_RECORD_FILE } from '../../../storage/file-names.ts'
+import type { ProfileName } from '../../embedded/options/profiles.ts'
+import type { StricterSetting } from '../../embedded/seed/cleanup-hold.ts'
+import type { SeedDifference } from '../../embedded/seed/seed-comparison.ts'
+import type { Environment } from '../parsing/environment.ts'
+import { findLockedDirectory } from './data-directory.ts'
+import type { BrokerProject } from './project-discovery.ts'
+import type { LoginFiles } from './started.ts'
+import { listStateDirectories, loginDirectoryName } from './state-directory.ts'
 
 /** Holds the state directory of a process that runs as a background broker. */
 export const BACKGROUND_VARIABLE = 'SAMSA_BACKGROUND'
@@ -110,13 +110,23 @@ export function publishCopy(data: string, stateDirectory: string, state: BrokerS
  * project has a copy of the record.
  */
 export class BrokerRecord {
+  private readonly disk: Disk
+  readonly directory: string
+  readonly state: BrokerState
+  /** Set if the record was read from a data directory. */
+  private readonly source: { readonly data: string; readonly copy: RecordCopy } | undefined
+
   private constructor(
-    private readonly disk: Disk,
-    readonly directory: string,
-    readonly state: BrokerState,
-    /** Set if the record was read from a data directory. */
-    private readonly source?: { readonly data: string; readonly copy: RecordCopy },
-  ) {}
+    disk: Disk,
+    directory: string,
+    state: BrokerState,
+    source?: { readonly data: string; readonly copy: RecordCopy },
+  ) {
+    this.disk = disk
+    this.directory = directory
+    this.state = state
+    this.source = source
+  }
 
   /** Returns the record in a data directory, which a crashed broker leaves behind. */
   static inDataDirectory(data: string): BrokerRecord | undefined {

@@ -1,6 +1,6 @@
-import { CONTROL_TOKEN_VARIABLE, checkControlToken } from '../../embedded/options/control-token.js'
-import type { Environment } from '../parsing/environment.js'
-import { UsageError } from '../parsing/usage.js'
+import { CONTROL_TOKEN_VARIABLE, checkControlToken } from '../../embedded/options/control-token.ts'
+import type { Environment } from '../parsing/environment.ts'
+import { UsageError } from '../parsing/usage.ts'
 
 /**
  * Returns the control API token from the command line, or else from the environment.

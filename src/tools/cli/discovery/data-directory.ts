@@ -1,12 +1,12 @@
 // The facts that a project's data directory has about its users.
 
 import { join } from 'node:path'
-import { DiskError } from '../../../env/disk/disk.js'
-import { isLocked } from '../../../env/disk/disk-lock.js'
-import { namedPathType } from '../../../env/disk/host-files.js'
-import { NodeDisk } from '../../../env/disk/node-disk.js'
-import { PROJECT_MARKER_FILE, SEED_RECORD_FILE } from '../../../storage/file-names.js'
-import type { CleanupSettings } from '../../embedded/seed/cleanup-defaults.js'
+import { DiskError } from '../../../env/disk/disk.ts'
+import { isLocked } from '../../../env/disk/disk-lock.ts'
+import { namedPathType } from '../../../env/disk/host-files.ts'
+import { NodeDisk } from '../../../env/disk/node-disk.ts'
+import { PROJECT_MARKER_FILE, SEED_RECORD_FILE } from '../../../storage/file-names.ts'
+import type { CleanupSettings } from '../../embedded/seed/cleanup-defaults.ts'
 
 export const DEFAULT_DATA_DIR = 'samsa-data'
 /** Separate from the single-node directory, which has a different layout. */

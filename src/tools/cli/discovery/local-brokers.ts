@@ -1,15 +1,15 @@
 // Finds this user's running brokers by their address, console or project.
 
-import { isLocked } from '../../../env/disk/disk-lock.js'
-import { namedPathType } from '../../../env/disk/host-files.js'
-import { NodeDisk } from '../../../env/disk/node-disk.js'
-import type { NetworkAddress } from '../../../env/net/network.js'
-import { pause, systemClock } from '../../../env/time/clock.js'
-import type { Environment } from '../parsing/environment.js'
-import { BrokerRecord, logFileIn } from './broker-record.js'
-import { belongsTo } from './ownership.js'
-import { findProject, type LocalProject, possibleDataDirectories } from './project-discovery.js'
-import { listStateDirectories } from './state-directory.js'
+import { isLocked } from '../../../env/disk/disk-lock.ts'
+import { namedPathType } from '../../../env/disk/host-files.ts'
+import { NodeDisk } from '../../../env/disk/node-disk.ts'
+import type { NetworkAddress } from '../../../env/net/network.ts'
+import { pause, systemClock } from '../../../env/time/clock.ts'
+import type { Environment } from '../parsing/environment.ts'
+import { BrokerRecord, logFileIn } from './broker-record.ts'
+import { belongsTo } from './ownership.ts'
+import { findProject, type LocalProject, possibleDataDirectories } from './project-discovery.ts'
+import { listStateDirectories } from './state-directory.ts'
 
 /** Maximum time in ms that a command waits for a broker whose start may take much longer. */
 const START_WAIT_MS = 5000

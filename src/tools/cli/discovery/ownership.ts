@@ -1,11 +1,11 @@
 // The one rule that assigns a broker to a project.
 
 import { basename, dirname, join } from 'node:path'
-import { currentDirectory } from '../../../env/disk/absolute-path.js'
-import { type BrokerState, dataDirectoriesOf } from './broker-record.js'
-import { DEFAULT_DATA_DIRS } from './data-directory.js'
-import { findProject, hasStandardName, type LocalProject } from './project-discovery.js'
-import { areSiblingWorktrees } from './worktrees.js'
+import { currentDirectory } from '../../../env/disk/absolute-path.ts'
+import { type BrokerState, dataDirectoriesOf } from './broker-record.ts'
+import { DEFAULT_DATA_DIRS } from './data-directory.ts'
+import { findProject, hasStandardName, type LocalProject } from './project-discovery.ts'
+import { areSiblingWorktrees } from './worktrees.ts'
 
 export interface Owner {
   /** The directory of a project, the path of a file that needs `--project`, or a data directory. */

@@ -1,16 +1,16 @@
 // Describes how a project's broker differs from the project's files.
 
 import { relative } from 'node:path'
-import { absolutePath } from '../../../env/disk/absolute-path.js'
-import { namedPathType } from '../../../env/disk/host-files.js'
-import { listed, plural } from '../../../util/format.js'
-import { overridePathOf } from '../../embedded/project/override-path.js'
-import { contentDigest } from '../../embedded/seed/digests.js'
-import { describeHold } from '../../embedded/seed/held-topics.js'
-import { diskStorage } from '../../embedded/seed/seed-storage.js'
-import type { BrokerState, Exposure } from './broker-record.js'
-import { type BrokerProject, projectFileIn } from './project-discovery.js'
-import { describeDifferences } from './seed-differences.js'
+import { absolutePath } from '../../../env/disk/absolute-path.ts'
+import { namedPathType } from '../../../env/disk/host-files.ts'
+import { listed, plural } from '../../../util/format.ts'
+import { overridePathOf } from '../../embedded/project/override-path.ts'
+import { contentDigest } from '../../embedded/seed/digests.ts'
+import { describeHold } from '../../embedded/seed/held-topics.ts'
+import { diskStorage } from '../../embedded/seed/seed-storage.ts'
+import type { BrokerState, Exposure } from './broker-record.ts'
+import { type BrokerProject, projectFileIn } from './project-discovery.ts'
+import { describeDifferences } from './seed-differences.ts'
 
 /** Defined by the build. */
 declare const SAMSA_VERSION: string

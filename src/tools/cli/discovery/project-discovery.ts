@@ -1,16 +1,16 @@
 import { basename, dirname, join, relative } from 'node:path'
-import { currentDirectory } from '../../../env/disk/absolute-path.js'
-import { isOwnPath, namedPathType, userIdOf } from '../../../env/disk/host-files.js'
-import { NodeDisk } from '../../../env/disk/node-disk.js'
-import { overridePathOf } from '../../embedded/project/override-path.js'
-import type { ProjectOptions } from '../../embedded/project/project.js'
+import { currentDirectory } from '../../../env/disk/absolute-path.ts'
+import { isOwnPath, namedPathType, userIdOf } from '../../../env/disk/host-files.ts'
+import { NodeDisk } from '../../../env/disk/node-disk.ts'
+import { overridePathOf } from '../../embedded/project/override-path.ts'
+import type { ProjectOptions } from '../../embedded/project/project.ts'
 import {
   DEFAULT_DATA_DIR,
   DEFAULT_DATA_DIRS,
   listMarkedDirectories,
   readMarker,
-} from './data-directory.js'
-import { DEFAULT_PORT } from './default-address.js'
+} from './data-directory.ts'
+import { DEFAULT_PORT } from './default-address.ts'
 
 export const PROJECT_FILE = 'samsa.config.yaml'
 const FILE_NAMES = [PROJECT_FILE, 'samsa.config.yml']
@@ -151,7 +151,7 @@ async function specifiedDirectory(file: string): Promise<string | undefined> {
   const mayHaveKey = (path: string) => disk.readFile(path)?.includes('directory')
   try {
     if (![file, overridePathOf(file)!].some(mayHaveKey)) return undefined
-    const { readProject } = await import('../../embedded/project/project-file.js')
+    const { readProject } = await import('../../embedded/project/project-file.ts')
     return (await readProject(file)).options.directory
   } catch {
     return undefined
@@ -164,6 +164,6 @@ async function specifiedDirectory(file: string): Promise<string | undefined> {
  */
 export async function projectPort({ file }: LocalProject): Promise<number> {
   if (file === undefined) return DEFAULT_PORT
-  const { readProject } = await import('../../embedded/project/project-file.js')
+  const { readProject } = await import('../../embedded/project/project-file.ts')
   return (await readProject(relative('', file))).options.port ?? DEFAULT_PORT
 }

@@ -1,7 +1,7 @@
-import { tryLockWithoutFile } from '../../../env/disk/disk-lock.js'
-import { pause, systemClock } from '../../../env/time/clock.js'
-import { printError } from '../terminal/terminal.js'
-import type { LocalProject } from './project-discovery.js'
+import { tryLockWithoutFile } from '../../../env/disk/disk-lock.ts'
+import { pause, systemClock } from '../../../env/time/clock.ts'
+import { printError } from '../terminal/terminal.ts'
+import type { LocalProject } from './project-discovery.ts'
 
 const POLL_MS = 20
 /** Time in ms after which a command reports that it is waiting. */

@@ -1,8 +1,8 @@
 // The message about the differences between a broker's data and its seeds.
 
-import { shellQuote } from '../../../util/shell-quote.js'
-import type { SeedDifference } from '../../embedded/seed/seed-comparison.js'
-import type { BrokerState } from './broker-record.js'
+import { shellQuote } from '../../../util/shell-quote.ts'
+import type { SeedDifference } from '../../embedded/seed/seed-comparison.ts'
+import type { BrokerState } from './broker-record.ts'
 
 const MAX_LISTED = 5
 

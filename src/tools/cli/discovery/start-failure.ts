@@ -1,10 +1,10 @@
 // Passes the error of a background broker's start to its launcher.
-import { writePrivateFile } from '../../../env/disk/host-files.js'
-import { NodeDisk } from '../../../env/disk/node-disk.js'
-import { adviceOf, problemOf, withAdvice } from '../../../util/error-message.js'
-import type { Environment } from '../parsing/environment.js'
-import { BACKGROUND_VARIABLE } from './broker-record.js'
-import { listStateDirectories } from './state-directory.js'
+import { writePrivateFile } from '../../../env/disk/host-files.ts'
+import { NodeDisk } from '../../../env/disk/node-disk.ts'
+import { adviceOf, problemOf, withAdvice } from '../../../util/error-message.ts'
+import type { Environment } from '../parsing/environment.ts'
+import { BACKGROUND_VARIABLE } from './broker-record.ts'
+import { listStateDirectories } from './state-directory.ts'
 
 const FAILURE_FILE = 'failure.json'
 

@@ -1,7 +1,7 @@
-import type { NetworkAddress } from '../../../env/net/network.js'
-import type { LocalBrokers } from '../../diagnostics/local-broker.js'
-import type { EmbeddedBroker } from '../../embedded/embedded-broker.js'
-import type { EmbeddedCluster } from '../../embedded/embedded-cluster.js'
+import type { NetworkAddress } from '../../../env/net/network.ts'
+import type { LocalBrokers } from '../../diagnostics/local-broker.ts'
+import type { EmbeddedBroker } from '../../embedded/embedded-broker.ts'
+import type { EmbeddedCluster } from '../../embedded/embedded-cluster.ts'
 
 /** Absolute paths of one user's client configuration files. */
 export interface LoginFiles {

@@ -1,12 +1,12 @@
 import { dirname } from 'node:path'
-import { absolutePath } from '../../../env/disk/absolute-path.js'
-import type { Disk } from '../../../env/disk/disk.js'
+import { absolutePath } from '../../../env/disk/absolute-path.ts'
+import type { Disk } from '../../../env/disk/disk.ts'
 import {
   createPrivateDirectory,
   isPrivateDirectory,
   requireWritable,
-} from '../../../env/disk/host-files.js'
-import type { Environment } from '../parsing/environment.js'
+} from '../../../env/disk/host-files.ts'
+import type { Environment } from '../parsing/environment.ts'
 
 export const loginDirectoryName = (port: number): string => `at-${port}`
 

@@ -1,5 +1,5 @@
 import { dirname, join, resolve } from 'node:path'
-import { namedPathType, readNamedFile, realPath } from '../../../env/disk/host-files.js'
+import { namedPathType, readNamedFile, realPath } from '../../../env/disk/host-files.ts'
 
 interface Worktree {
   readonly root: string

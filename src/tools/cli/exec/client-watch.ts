@@ -1,6 +1,6 @@
-import { isBrokerClientId } from '../../capture/inter-broker.js'
-import type { EmbeddedBroker } from '../../embedded/embedded-broker.js'
-import type { EmbeddedCluster } from '../../embedded/embedded-cluster.js'
+import { isBrokerClientId } from '../../capture/inter-broker.ts'
+import type { EmbeddedBroker } from '../../embedded/embedded-broker.ts'
+import type { EmbeddedCluster } from '../../embedded/embedded-cluster.ts'
 
 /** Returns a function that tests whether a Kafka client has connected to the brokers or an isolated copy. */
 export function watchClients(brokers: EmbeddedBroker | EmbeddedCluster): () => boolean {

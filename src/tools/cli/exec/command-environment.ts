@@ -1,8 +1,8 @@
-import { testVariables } from '../../explore/trial/test-variables.js'
-import type { StartResult } from '../discovery/started.js'
-import type { Environment } from '../parsing/environment.js'
-import { readKcatSettings } from '../start/security/kcat-settings.js'
-import type { ExecArguments } from './exec-arguments.js'
+import { testVariables } from '../../explore/trial/test-variables.ts'
+import type { StartResult } from '../discovery/started.ts'
+import type { Environment } from '../parsing/environment.ts'
+import { readKcatSettings } from '../start/security/kcat-settings.ts'
+import type { ExecArguments } from './exec-arguments.ts'
 
 /** For tests that also run under `samsa explore`. Here, samsa enforces no timeout. */
 const SUGGESTED_TIMEOUT_MS = 30_000

@@ -1,4 +1,4 @@
-import { OptionReader } from '../parsing/options.js'
+import { OptionReader } from '../parsing/options.ts'
 import {
   type CommandDefinition,
   type CommandSyntax,
@@ -7,10 +7,10 @@ import {
   type Options,
   type ParseResult,
   parseCommand,
-} from '../parsing/parser.js'
-import { UsageError } from '../parsing/usage.js'
-import { START_FLAGS } from '../start/options/start-command.js'
-import { ACL_FORMATS } from '../terminal/needed-acls.js'
+} from '../parsing/parser.ts'
+import { UsageError } from '../parsing/usage.ts'
+import { START_FLAGS } from '../start/options/start-command.ts'
+import { ACL_FORMATS } from '../terminal/needed-acls.ts'
 
 /** The flags of `samsa start` that cannot apply, with the reason. */
 const HINTS: Readonly<Record<string, string>> = {

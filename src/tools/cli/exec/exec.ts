@@ -1,28 +1,28 @@
-import { withTemporaryDirectory } from '../../../env/disk/temporary-directory.js'
-import { runInForeground, SpawnError } from '../../../env/process/foreground-command.js'
-import { parentEnded } from '../../../env/process/processes.js'
-import type { ExitStatus } from '../../../env/process/signals.js'
-import { systemClock } from '../../../env/time/clock.js'
-import { describeExposure } from '../discovery/project-changes.js'
-import type { StartResult } from '../discovery/started.js'
-import { UsageError } from '../parsing/usage.js'
-import { findExposure } from '../start/exposure.js'
-import { OwnRecord } from '../start/own-record.js'
-import { completeArguments, startAndPublish } from '../start/start.js'
-import { createLogger } from '../terminal/log.js'
+import { withTemporaryDirectory } from '../../../env/disk/temporary-directory.ts'
+import { runInForeground, SpawnError } from '../../../env/process/foreground-command.ts'
+import { parentEnded } from '../../../env/process/processes.ts'
+import type { ExitStatus } from '../../../env/process/signals.ts'
+import { systemClock } from '../../../env/time/clock.ts'
+import { describeExposure } from '../discovery/project-changes.ts'
+import type { StartResult } from '../discovery/started.ts'
+import { UsageError } from '../parsing/usage.ts'
+import { findExposure } from '../start/exposure.ts'
+import { OwnRecord } from '../start/own-record.ts'
+import { completeArguments, startAndPublish } from '../start/start.ts'
+import { createLogger } from '../terminal/log.ts'
 import {
   ignoreClosedOutput,
   isStderrTerminal,
   printError,
   printStderr,
   printWarning,
-} from '../terminal/terminal.js'
-import { watchClients } from './client-watch.js'
-import { commandEnvironment } from './command-environment.js'
-import type { ExecFlags } from './exec-arguments.js'
-import { type ExecArguments, resolveExecArguments } from './exec-arguments.js'
-import { writeNeededAcls } from './needed-acls-file.js'
-import { describeOtherBroker, findOtherBrokers, fixedAddressAdvice } from './other-broker.js'
+} from '../terminal/terminal.ts'
+import { watchClients } from './client-watch.ts'
+import { commandEnvironment } from './command-environment.ts'
+import type { ExecFlags } from './exec-arguments.ts'
+import { type ExecArguments, resolveExecArguments } from './exec-arguments.ts'
+import { writeNeededAcls } from './needed-acls-file.ts'
+import { describeOtherBroker, findOtherBrokers, fixedAddressAdvice } from './other-broker.ts'
 
 /**
  * Runs a command beside a broker, and returns its exit status. The broker is in this process, so that it

@@ -1,8 +1,8 @@
-import { createNamedFile } from '../../../env/disk/host-files.js'
-import type { NeededAcls } from '../../embedded/options/needed-acls.js'
-import { neededAclLines } from '../terminal/needed-acls.js'
-import { escapeJson, writeStdout } from '../terminal/terminal.js'
-import type { ExecArguments } from './exec-arguments.js'
+import { createNamedFile } from '../../../env/disk/host-files.ts'
+import type { NeededAcls } from '../../embedded/options/needed-acls.ts'
+import { neededAclLines } from '../terminal/needed-acls.ts'
+import { escapeJson, writeStdout } from '../terminal/terminal.ts'
+import type { ExecArguments } from './exec-arguments.ts'
 
 const FAILED =
   'The command failed or was interrupted, so the list can lack the ACLs of its later steps.'

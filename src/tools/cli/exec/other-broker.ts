@@ -1,11 +1,11 @@
 // Describes the broker that a test with a fixed address would reach instead of its own.
 
-import { type BrokerRecord, localAddressOf } from '../discovery/broker-record.js'
-import { DEFAULT_PORT } from '../discovery/default-address.js'
-import { findProjectBroker, runningBrokers } from '../discovery/local-brokers.js'
-import { ownerOf } from '../discovery/ownership.js'
-import { findProject } from '../discovery/project-discovery.js'
-import type { Environment } from '../parsing/environment.js'
+import { type BrokerRecord, localAddressOf } from '../discovery/broker-record.ts'
+import { DEFAULT_PORT } from '../discovery/default-address.ts'
+import { findProjectBroker, runningBrokers } from '../discovery/local-brokers.ts'
+import { ownerOf } from '../discovery/ownership.ts'
+import { findProject } from '../discovery/project-discovery.ts'
+import type { Environment } from '../parsing/environment.ts'
 
 /** Returns the project's running broker, and one at the default port that stores its data. */
 export async function findOtherBrokers(environment: Environment): Promise<readonly BrokerRecord[]> {

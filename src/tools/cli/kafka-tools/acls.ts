@@ -1,16 +1,16 @@
-import type { RequestClient } from '../../../client/node-client.js'
-import { aclCode, aclName } from '../../../security/acl/acl-codes.js'
-import { CLUSTER_NAME } from '../../../security/authorizer.js'
-import { groupBy } from '../../../util/group-by.js'
+import type { RequestClient } from '../../../client/node-client.ts'
+import { aclCode, aclName } from '../../../security/acl/acl-codes.ts'
+import { CLUSTER_NAME } from '../../../security/authorizer.ts'
+import { groupBy } from '../../../util/group-by.ts'
 import {
   type AclFilter,
   type AclsOfResource,
   createAcls,
   deleteAcls,
   findAcls,
-} from '../../admin/access.js'
-import { inputLines } from '../terminal/input-lines.js'
-import { javaMessage } from './java.js'
+} from '../../admin/access.ts'
+import { inputLines } from '../terminal/input-lines.ts'
+import { javaMessage } from './java.ts'
 import {
   CONNECTION_OPTIONS,
   CONTROLLER_OPTION,
@@ -20,8 +20,8 @@ import {
   single,
   ToolError,
   type ToolOptions,
-} from './options.js'
-import { type Tool, type ToolCall, warnUnused } from './tool.js'
+} from './options.ts'
+import { type Tool, type ToolCall, warnUnused } from './tool.ts'
 
 type Resource = Omit<AclsOfResource, 'acls'>
 type Entry = AclsOfResource['acls'][number]

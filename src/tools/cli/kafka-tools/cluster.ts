@@ -1,14 +1,14 @@
-import { requireNone } from '../../../protocol/errors.js'
-import type { DescribeClusterResponse } from '../../../protocol/schema/describe-cluster.js'
+import { requireNone } from '../../../protocol/errors.ts'
+import type { DescribeClusterResponse } from '../../../protocol/schema/describe-cluster.ts'
 import {
   UnregisterBrokerRequest,
   UnregisterBrokerResponse,
-} from '../../../protocol/schema/unregister-broker.js'
-import { describeCluster } from '../../cluster-client/describe-cluster.js'
-import { paddedRow, widthOf } from './java.js'
-import { ToolError } from './options.js'
-import type { Argument, Choice } from './syntax.js'
-import type { Tool, ToolCall } from './tool.js'
+} from '../../../protocol/schema/unregister-broker.ts'
+import { describeCluster } from '../../cluster-client/describe-cluster.ts'
+import { paddedRow, widthOf } from './java.ts'
+import { ToolError } from './options.ts'
+import type { Argument, Choice } from './syntax.ts'
+import type { Tool, ToolCall } from './tool.ts'
 
 const CONNECTION: readonly (Argument | Choice)[] = [
   {

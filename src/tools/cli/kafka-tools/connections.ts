@@ -1,9 +1,9 @@
-import { pause, systemClock } from '../../../env/time/clock.js'
-import { UnreachableError } from '../../cluster-client/cluster-client.js'
-import { LazyConnections } from '../context/connections.js'
-import { integerProperty } from './client-properties.js'
-import { ToolError } from './options.js'
-import type { ToolCall } from './tool.js'
+import { pause, systemClock } from '../../../env/time/clock.ts'
+import { UnreachableError } from '../../cluster-client/cluster-client.ts'
+import { LazyConnections } from '../context/connections.ts'
+import { integerProperty } from './client-properties.ts'
+import { ToolError } from './options.ts'
+import type { ToolCall } from './tool.ts'
 
 /** The default of `default.api.timeout.ms`. */
 const CONNECT_TIMEOUT_MS = 60_000
@@ -18,12 +18,17 @@ type Open = (brokers: LazyConnections) => Promise<unknown>
 export class ToolConnections {
   #main: Promise<LazyConnections> | undefined
   #isClosed = false
+  private readonly call: Pick<ToolCall, 'options' | 'properties' | 'environment' | 'printStderr'>
+  private readonly clientId: string
 
   /** @param clientId the default of `client.id` */
   constructor(
-    private readonly call: Pick<ToolCall, 'options' | 'properties' | 'environment' | 'printStderr'>,
-    private readonly clientId: string,
-  ) {}
+    call: Pick<ToolCall, 'options' | 'properties' | 'environment' | 'printStderr'>,
+    clientId: string,
+  ) {
+    this.call = call
+    this.clientId = clientId
+  }
 
   readonly kafka: ToolCall['kafka'] = async (timeoutMs) => {
     this.#main ??= this.#open((brokers) => brokers.kafka(), timeoutMs)

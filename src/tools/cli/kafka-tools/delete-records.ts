@@ -1,9 +1,9 @@
-import { errorName, KafkaError } from '../../../protocol/errors.js'
-import { Admin } from '../../admin/admin.js'
-import { javaException } from './java.js'
-import { CONNECTION_OPTIONS, single } from './options.js'
-import { partitionFile } from './partition-file.js'
-import type { Tool } from './tool.js'
+import { errorName, KafkaError } from '../../../protocol/errors.ts'
+import { Admin } from '../../admin/admin.ts'
+import { javaException } from './java.ts'
+import { CONNECTION_OPTIONS, single } from './options.ts'
+import { partitionFile } from './partition-file.ts'
+import type { Tool } from './tool.ts'
 
 /** `kafka-delete-records.sh`. Like Kafka's, it exits with 0 after an error in a partition. */
 export const deleteRecordsTool: Tool = {

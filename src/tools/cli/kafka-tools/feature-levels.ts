@@ -1,11 +1,11 @@
-import { METADATA_VERSION } from '../../../metadata/features.js'
+import { METADATA_VERSION } from '../../../metadata/features.ts'
 import {
   defaultLevels,
   defaultVersion,
   requiredMetadataVersion,
   versionOfLevel,
-} from '../../../metadata/metadata-versions.js'
-import { parseReleaseVersion } from '../storage/initial-levels.js'
+} from '../../../metadata/metadata-versions.ts'
+import { parseReleaseVersion } from '../storage/initial-levels.ts'
 
 /**
  * Builds the output of `version-mapping`: the feature levels of a release.

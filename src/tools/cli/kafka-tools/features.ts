@@ -1,18 +1,18 @@
-import type { RequestClient } from '../../../client/node-client.js'
-import { METADATA_VERSION, supportedFeatures } from '../../../metadata/features.js'
-import { defaultLevels, versionOfLevel } from '../../../metadata/metadata-versions.js'
-import { ErrorCode, KafkaError } from '../../../protocol/errors.js'
-import { ApiVersionsRequest, ApiVersionsResponse } from '../../../protocol/schema/api-versions.js'
+import type { RequestClient } from '../../../client/node-client.ts'
+import { METADATA_VERSION, supportedFeatures } from '../../../metadata/features.ts'
+import { defaultLevels, versionOfLevel } from '../../../metadata/metadata-versions.ts'
+import { ErrorCode, KafkaError } from '../../../protocol/errors.ts'
+import { ApiVersionsRequest, ApiVersionsResponse } from '../../../protocol/schema/api-versions.ts'
 import {
   UpdateFeaturesRequest,
   UpdateFeaturesResponse,
-} from '../../../protocol/schema/update-features.js'
-import { parseFeatureLevel, parseReleaseVersion } from '../storage/initial-levels.js'
-import { dependencyLines, versionMapping } from './feature-levels.js'
-import { ToolError, type ToolOptions } from './options.js'
-import type { Argument } from './syntax.js'
-import { connectionOptions } from './syntax.js'
-import type { Tool, ToolCall } from './tool.js'
+} from '../../../protocol/schema/update-features.ts'
+import { parseFeatureLevel, parseReleaseVersion } from '../storage/initial-levels.ts'
+import { dependencyLines, versionMapping } from './feature-levels.ts'
+import { ToolError, type ToolOptions } from './options.ts'
+import type { Argument } from './syntax.ts'
+import { connectionOptions } from './syntax.ts'
+import type { Tool, ToolCall } from './tool.ts'
 
 const API_VERSIONS_VERSION = 4
 const UPDATE_FEATURES_VERSION = 2

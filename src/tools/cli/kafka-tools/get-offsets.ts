@@ -1,9 +1,9 @@
-import { partitionName, type TopicPartition } from '../../../protocol/topic-partition.js'
-import { listOffsets } from '../../cluster-client/list-offsets.js'
-import { partitionsIn } from '../../cluster-client/metadata.js'
-import { javaSplit, topicFilter } from './java.js'
-import { CONNECTION_OPTIONS, flag, single, ToolError, type ToolOptions } from './options.js'
-import type { Tool } from './tool.js'
+import { partitionName, type TopicPartition } from '../../../protocol/topic-partition.ts'
+import { listOffsets } from '../../cluster-client/list-offsets.ts'
+import { partitionsIn } from '../../cluster-client/metadata.ts'
+import { javaSplit, topicFilter } from './java.ts'
+import { CONNECTION_OPTIONS, flag, single, ToolError, type ToolOptions } from './options.ts'
+import type { Tool } from './tool.ts'
 
 /** The names of the special timestamps -1, -2 and so on. */
 const TIMES = [

@@ -1,8 +1,8 @@
-import { pause, systemClock } from '../../../env/time/clock.js'
-import { ApiKey } from '../../../protocol/api-keys.js'
-import { ApiVersionsRequest, ApiVersionsResponse } from '../../../protocol/schema/api-versions.js'
-import { CONNECTION_OPTIONS, ignored, single, ToolError } from './options.js'
-import type { Tool } from './tool.js'
+import { pause, systemClock } from '../../../env/time/clock.ts'
+import { ApiKey } from '../../../protocol/api-keys.ts'
+import { ApiVersionsRequest, ApiVersionsResponse } from '../../../protocol/schema/api-versions.ts'
+import { CONNECTION_OPTIONS, ignored, single, ToolError } from './options.ts'
+import type { Tool } from './tool.ts'
 
 const VERSION = 4
 const NAMES = new Map(Object.entries(ApiKey).map(([name, key]) => [key as number, name]))

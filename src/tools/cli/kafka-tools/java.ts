@@ -1,5 +1,5 @@
-import { ErrorCode, errorName, errorText, KafkaError } from '../../../protocol/errors.js'
-import { ToolError } from './options.js'
+import { ErrorCode, errorName, errorText, KafkaError } from '../../../protocol/errors.ts'
+import { ToolError } from './options.ts'
 
 /** Java's syntax and messages, where Kafka's tools expose them. */
 

@@ -1,13 +1,13 @@
-import { ErrorCode, errorName, errorText, KafkaError } from '../../../protocol/errors.js'
+import { ErrorCode, errorName, errorText, KafkaError } from '../../../protocol/errors.ts'
 import {
   ElectLeadersRequest,
   ElectLeadersResponse,
-} from '../../../protocol/schema/elect-leaders.js'
-import { groupByTopic } from '../../../protocol/topic-partition.js'
-import { javaException } from './java.js'
-import { CONNECTION_OPTIONS, flag, single, ToolError, type ToolOptions } from './options.js'
-import { partitionFile } from './partition-file.js'
-import type { Tool } from './tool.js'
+} from '../../../protocol/schema/elect-leaders.ts'
+import { groupByTopic } from '../../../protocol/topic-partition.ts'
+import { javaException } from './java.ts'
+import { CONNECTION_OPTIONS, flag, single, ToolError, type ToolOptions } from './options.ts'
+import { partitionFile } from './partition-file.ts'
+import type { Tool } from './tool.ts'
 
 const VERSION = 2
 const TYPES = ['PREFERRED', 'UNCLEAN']

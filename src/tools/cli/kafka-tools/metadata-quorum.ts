@@ -1,18 +1,18 @@
-import type { RequestClient } from '../../../client/node-client.js'
-import { systemClock } from '../../../env/time/clock.js'
-import { NO_DIRECTORY_ID } from '../../../raft/voter-set.js'
-import { type DescribedQuorum, describeQuorum, type Quorum } from '../../admin/quorum.js'
-import { describeCluster } from '../../cluster-client/describe-cluster.js'
-import { ToolError } from './options.js'
+import type { RequestClient } from '../../../client/node-client.ts'
+import { systemClock } from '../../../env/time/clock.ts'
+import { NO_DIRECTORY_ID } from '../../../raft/voter-set.ts'
+import { type DescribedQuorum, describeQuorum, type Quorum } from '../../admin/quorum.ts'
+import { describeCluster } from '../../cluster-client/describe-cluster.ts'
+import { ToolError } from './options.ts'
 import {
   addController,
   endpointText,
   removeController,
   requireControllerFile,
-} from './quorum-changes.js'
-import type { Argument } from './syntax.js'
-import { connectionOptions } from './syntax.js'
-import type { Tool, ToolCall } from './tool.js'
+} from './quorum-changes.ts'
+import type { Argument } from './syntax.ts'
+import { connectionOptions } from './syntax.ts'
+import type { Tool, ToolCall } from './tool.ts'
 
 const TITLES = [
   'NodeId',

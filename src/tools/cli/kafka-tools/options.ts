@@ -1,4 +1,4 @@
-import { wrapText } from '../terminal/terminal.js'
+import { wrapText } from '../terminal/terminal.ts'
 
 /** A tool failure with a user-facing message. */
 export class ToolError extends Error {

@@ -1,6 +1,6 @@
-import { partitionName, type TopicPartition } from '../../../protocol/topic-partition.js'
-import { readToolFile } from './client-properties.js'
-import type { ToolOptions } from './options.js'
+import { partitionName, type TopicPartition } from '../../../protocol/topic-partition.ts'
+import { readToolFile } from './client-properties.ts'
+import type { ToolOptions } from './options.ts'
 
 /** Limits a 64-bit integer to the range that requests carry. No log reaches such offsets. */
 function saturated(_: string, value: unknown): unknown {

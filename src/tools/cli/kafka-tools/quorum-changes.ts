@@ -1,21 +1,21 @@
-import { absolutePath } from '../../../env/disk/absolute-path.js'
-import { NodeDisk } from '../../../env/disk/node-disk.js'
-import { addressText } from '../../../env/net/address-text.js'
-import { entriesOf, listenerName } from '../../../node/node-properties.js'
-import { parseUuid } from '../../../protocol/codec/uuid.js'
-import { ErrorCode, errorName } from '../../../protocol/errors.js'
+import { absolutePath } from '../../../env/disk/absolute-path.ts'
+import { NodeDisk } from '../../../env/disk/node-disk.ts'
+import { addressText } from '../../../env/net/address-text.ts'
+import { entriesOf, listenerName } from '../../../node/node-properties.ts'
+import { parseUuid } from '../../../protocol/codec/uuid.ts'
+import { ErrorCode, errorName } from '../../../protocol/errors.ts'
 import {
   AddRaftVoterRequest,
   AddRaftVoterResponse,
-} from '../../../protocol/schema/add-raft-voter.js'
+} from '../../../protocol/schema/add-raft-voter.ts'
 import {
   RemoveRaftVoterRequest,
   RemoveRaftVoterResponse,
-} from '../../../protocol/schema/remove-raft-voter.js'
-import type { VoterEndpoint } from '../../../raft/voter-set.js'
-import { readMetaProperties } from '../storage/log-directories.js'
-import { ToolError, type ToolOptions } from './options.js'
-import type { ToolCall } from './tool.js'
+} from '../../../protocol/schema/remove-raft-voter.ts'
+import type { VoterEndpoint } from '../../../raft/voter-set.ts'
+import { readMetaProperties } from '../storage/log-directories.ts'
+import { ToolError, type ToolOptions } from './options.ts'
+import type { ToolCall } from './tool.ts'
 
 /** Shorter than the request timeout, so that the response can report what timed out. */
 const ADD_TIMEOUT_MS = 25_000

@@ -1,6 +1,6 @@
-import { namedPathType, readNamedFile } from '../../../env/disk/host-files.js'
-import { UsageError } from '../parsing/usage.js'
-import type { StartArguments } from '../start/options/arguments.js'
+import { namedPathType, readNamedFile } from '../../../env/disk/host-files.ts'
+import { UsageError } from '../parsing/usage.ts'
+import type { StartArguments } from '../start/options/arguments.ts'
 
 export const SERVER_START = 'kafka-server-start'
 
@@ -33,7 +33,7 @@ export async function kafkaReadyLines({
   configFile,
   settings,
 }: StartArguments): Promise<readonly string[]> {
-  const { startedLines } = await import('../start/options/container.js')
+  const { startedLines } = await import('../start/options/container.ts')
   const file = namedPathType(configFile!) === 'file' ? readNamedFile(configFile!) : ''
   const text = [file, ...[...settings].map((pair) => pair.join('='))].join('\n')
   return startedLines([...text.matchAll(/^\s*(?:node|broker)\.id[\s=:]+(\d+)/gm)].at(-1)?.[1])

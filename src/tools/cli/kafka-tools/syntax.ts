@@ -1,4 +1,4 @@
-import { inColumns, ToolOptions } from './options.js'
+import { inColumns, ToolOptions } from './options.ts'
 
 /** An option of an argparse-style tool. */
 export interface Argument {
@@ -37,8 +37,11 @@ export class ToolSyntaxError extends Error {
 /** Thrown to print the help or the version instead of running the tool. */
 export class HelpRequested extends Error {
   override readonly name = 'HelpRequested'
-  constructor(readonly lines: readonly string[]) {
+  readonly lines: readonly string[]
+
+  constructor(lines: readonly string[]) {
     super()
+    this.lines = lines
   }
 }
 
@@ -73,11 +76,13 @@ class Parser {
   readonly #parsed = new ToolOptions()
   readonly #seen: Argument[] = []
   readonly #unrecognized: string[] = []
+  private readonly tool: string
+  private readonly syntax: Syntax
 
-  constructor(
-    private readonly tool: string,
-    private readonly syntax: Syntax,
-  ) {}
+  constructor(tool: string, syntax: Syntax) {
+    this.tool = tool
+    this.syntax = syntax
+  }
 
   options(args: readonly string[]): ToolOptions {
     if (args[0] === '--version') throw new HelpRequested([KAFKA_VERSION])

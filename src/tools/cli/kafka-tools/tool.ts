@@ -1,10 +1,10 @@
-import type { RequestClient } from '../../../client/node-client.js'
-import type { SchemaType } from '../../schema-registry/model.js'
-import type { KafkaOperations } from '../context/kafka-operations.js'
-import type { Environment } from '../parsing/environment.js'
-import type { ClientKind } from './client-properties.js'
-import type { OptionTable, ToolOptions } from './options.js'
-import type { Syntax } from './syntax.js'
+import type { RequestClient } from '../../../client/node-client.ts'
+import type { SchemaType } from '../../schema-registry/model.ts'
+import type { KafkaOperations } from '../context/kafka-operations.ts'
+import type { Environment } from '../parsing/environment.ts'
+import type { ClientKind } from './client-properties.ts'
+import type { OptionTable, ToolOptions } from './options.ts'
+import type { Syntax } from './syntax.ts'
 
 /** The standard streams, signals and environment variables of a tool. */
 export interface ToolProcess {

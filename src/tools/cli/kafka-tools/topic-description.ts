@@ -1,23 +1,23 @@
-import type { RequestClient } from '../../../client/node-client.js'
-import { ConfigResourceType } from '../../../metadata/config/resource.js'
-import { ErrorCode, KafkaError, requireNone } from '../../../protocol/errors.js'
+import type { RequestClient } from '../../../client/node-client.ts'
+import { ConfigResourceType } from '../../../metadata/config/resource.ts'
+import { ErrorCode, KafkaError, requireNone } from '../../../protocol/errors.ts'
 import {
   bucketsOfCapacity,
   bucketsOfGrownMap,
   inHashOrder,
   javaHashCode,
-} from '../../../protocol/java/hash.js'
+} from '../../../protocol/java/hash.ts'
 import {
   DescribeTopicPartitionsRequest,
   DescribeTopicPartitionsResponse,
-} from '../../../protocol/schema/describe-topic-partitions.js'
-import { partitionName } from '../../../protocol/topic-partition.js'
-import { ConfigSource, describeConfigs } from '../../admin/configs.js'
-import { ifSupported } from '../../admin/if-supported.js'
-import { listReassignments, type Reassignment } from '../../admin/reassignments.js'
-import type { ClusterClient } from '../../cluster-client/cluster-client.js'
-import { fetchMetadata } from '../../cluster-client/metadata.js'
-import type { ToolCall } from './tool.js'
+} from '../../../protocol/schema/describe-topic-partitions.ts'
+import { partitionName } from '../../../protocol/topic-partition.ts'
+import { ConfigSource, describeConfigs } from '../../admin/configs.ts'
+import { ifSupported } from '../../admin/if-supported.ts'
+import { listReassignments, type Reassignment } from '../../admin/reassignments.ts'
+import type { ClusterClient } from '../../cluster-client/cluster-client.ts'
+import { fetchMetadata } from '../../cluster-client/metadata.ts'
+import type { ToolCall } from './tool.ts'
 
 const PARTITIONS_PER_RESPONSE = 2000
 

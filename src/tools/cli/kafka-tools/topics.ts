@@ -1,20 +1,20 @@
-import { isRetriablePartitionError } from '../../../client/retry.js'
-import { ErrorCode, KafkaError, requireNone } from '../../../protocol/errors.js'
+import { isRetriablePartitionError } from '../../../client/retry.ts'
+import { ErrorCode, KafkaError, requireNone } from '../../../protocol/errors.ts'
 import {
   CreatePartitionsRequest,
   CreatePartitionsResponse,
-} from '../../../protocol/schema/create-partitions.js'
+} from '../../../protocol/schema/create-partitions.ts'
 import {
   CreateTopicsRequest,
   CreateTopicsResponse,
-} from '../../../protocol/schema/create-topics.js'
+} from '../../../protocol/schema/create-topics.ts'
 import {
   DeleteTopicsRequest,
   DeleteTopicsResponse,
-} from '../../../protocol/schema/delete-topics.js'
-import type { ClusterClient } from '../../cluster-client/cluster-client.js'
-import type { TopicMetadata } from '../../cluster-client/metadata.js'
-import { javaMessage, javaSplit, topicFilter } from './java.js'
+} from '../../../protocol/schema/delete-topics.ts'
+import type { ClusterClient } from '../../cluster-client/cluster-client.ts'
+import type { TopicMetadata } from '../../cluster-client/metadata.ts'
+import { javaMessage, javaSplit, topicFilter } from './java.ts'
 import {
   CONNECTION_OPTIONS,
   flag,
@@ -24,9 +24,9 @@ import {
   single,
   ToolError,
   type ToolOptions,
-} from './options.js'
-import { type Tool, type ToolCall, warnUnused } from './tool.js'
-import { describeTopics, PARTITION_FILTERS } from './topic-description.js'
+} from './options.ts'
+import { type Tool, type ToolCall, warnUnused } from './tool.ts'
+import { describeTopics, PARTITION_FILTERS } from './topic-description.ts'
 
 const CREATE_TOPICS_VERSION = 7
 const CREATE_PARTITIONS_VERSION = 3

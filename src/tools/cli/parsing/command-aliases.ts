@@ -1,6 +1,6 @@
 // Command names from rpk, kcat and kafkactl. Aliases of options are in each command's definition.
-import { type Spellings, spellingEntries } from './options.js'
-import { UsageError } from './usage.js'
+import { type Spellings, spellingEntries } from './options.ts'
+import { UsageError } from './usage.ts'
 
 const lookup = (table: Spellings): ReadonlyMap<string, string> => new Map(spellingEntries(table))
 

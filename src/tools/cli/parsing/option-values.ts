@@ -1,7 +1,7 @@
-import { MAX_PORT } from '../../../env/net/address-text.js'
-import type { ValueName } from './options.js'
-import type { ParsedArguments } from './parser.js'
-import { parseKeyValue, UsageError } from './usage.js'
+import { MAX_PORT } from '../../../env/net/address-text.ts'
+import type { ValueName } from './options.ts'
+import type { ParsedArguments } from './parser.ts'
+import { parseKeyValue, UsageError } from './usage.ts'
 
 export function parsePort<O>(
   { value }: ParsedArguments<O>,

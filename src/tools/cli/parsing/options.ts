@@ -1,5 +1,5 @@
 // Separates options from positional arguments, and translates each option to its long name.
-import { suggestion, UsageError } from './usage.js'
+import { suggestion, UsageError } from './usage.ts'
 
 export interface OptionSyntax {
   /** Placeholder for the value. Flags have none. */

@@ -1,6 +1,6 @@
 // Turns declarative command definitions into commander commands, and parses arguments with them.
 import { Command, CommanderError, type Help, Option } from 'commander'
-import { synonymsOf } from './command-aliases.js'
+import { synonymsOf } from './command-aliases.ts'
 import {
   type FlagName,
   type OptionName,
@@ -10,9 +10,9 @@ import {
   type Options,
   type Token,
   type ValueName,
-} from './options.js'
-import { scriptOptionError } from './script-options.js'
-import { suggestion, UsageError } from './usage.js'
+} from './options.ts'
+import { scriptOptionError } from './script-options.ts'
+import { suggestion, UsageError } from './usage.ts'
 
 export type { OptionSyntax, Options }
 

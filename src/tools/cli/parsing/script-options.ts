@@ -1,6 +1,6 @@
 // Advice for command lines in the style of Apache Kafka's scripts.
-import { type Spellings, spellingEntries } from './options.js'
-import { UsageError } from './usage.js'
+import { type Spellings, spellingEntries } from './options.ts'
+import { UsageError } from './usage.ts'
 
 interface Script {
   readonly name: string

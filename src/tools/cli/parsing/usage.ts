@@ -1,7 +1,7 @@
-import { nearestName } from '../../../metadata/config/nearest-name.js'
-import { withAdvice } from '../../../util/error-message.js'
+import { nearestName } from '../../../metadata/config/nearest-name.ts'
+import { withAdvice } from '../../../util/error-message.ts'
 
-export { isUnsignedInteger } from '../../../util/input-values.js'
+export { isUnsignedInteger } from '../../../util/input-values.ts'
 
 /** Maximum edit distance of a suggestion. Two swapped letters count as two edits. */
 const MAX_EDITS = 2
@@ -9,14 +9,15 @@ const MAX_EDITS_PER_CHARACTER = 0.5
 
 /** An invalid command line. The process exits with code 2. */
 export class UsageError extends Error {
+  private readonly reason: string
+  private readonly remedies: readonly string[]
+
   /** @param command the command whose help the message refers to; `''` for the top-level help */
-  constructor(
-    private readonly reason: string,
-    command = 'start',
-    private readonly remedies: readonly string[] = [],
-  ) {
+  constructor(reason: string, command = 'start', remedies: readonly string[] = []) {
     const help = ` (see '${`samsa ${command}`.trim()} --help')`
     super(remedies.length > 0 ? `${reason}${help}.` : `${reason}${help}`)
+    this.reason = reason
+    this.remedies = remedies
     withAdvice(this, ...remedies)
     this.name = 'UsageError'
   }

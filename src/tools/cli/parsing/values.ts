@@ -1,10 +1,10 @@
-import { durationMs } from '../../../util/duration.js'
-import { END, FIRST, type Position } from '../../admin/position.js'
+import { durationMs } from '../../../util/duration.ts'
+import { END, FIRST, type Position } from '../../admin/position.ts'
 import {
   parsePosition as parseTypedPosition,
   resemblesTimestamp,
-} from '../../record-io/values/position-text.js'
-import { parseUsage, UsageError } from './usage.js'
+} from '../../record-io/values/position-text.ts'
+import { parseUsage, UsageError } from './usage.ts'
 
 export { resemblesTimestamp }
 

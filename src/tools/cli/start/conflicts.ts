@@ -1,9 +1,9 @@
-import type { BrokerRecord, BrokerState } from '../discovery/broker-record.js'
-import { findProjectBroker, runningBrokers } from '../discovery/local-brokers.js'
-import { belongsTo, ownerOf } from '../discovery/ownership.js'
-import { describeEdits } from '../discovery/project-changes.js'
-import { type BrokerProject, hasStandardName } from '../discovery/project-discovery.js'
-import type { Environment } from '../parsing/environment.js'
+import type { BrokerRecord, BrokerState } from '../discovery/broker-record.ts'
+import { findProjectBroker, runningBrokers } from '../discovery/local-brokers.ts'
+import { belongsTo, ownerOf } from '../discovery/ownership.ts'
+import { describeEdits } from '../discovery/project-changes.ts'
+import { type BrokerProject, hasStandardName } from '../discovery/project-discovery.ts'
+import type { Environment } from '../parsing/environment.ts'
 
 /** Adds the owner to an error about a port or a directory that a project's broker uses. */
 export async function withConflictingProject(

@@ -1,10 +1,10 @@
-import type { Logger } from '../../../env/logger.js'
-import { isLocalPeer, withPeerFilter } from '../../../env/net/local-peers.js'
-import type { Network } from '../../../env/net/network.js'
-import { systemNetwork } from '../../../env/net/node-network.js'
-import { isLoopback } from '../../../metadata/config/broker-config.js'
-import { DEFAULT_HOST } from '../discovery/default-address.js'
-import type { StartArguments } from './options/arguments.js'
+import type { Logger } from '../../../env/logger.ts'
+import { isLocalPeer, withPeerFilter } from '../../../env/net/local-peers.ts'
+import type { Network } from '../../../env/net/network.ts'
+import { systemNetwork } from '../../../env/net/node-network.ts'
+import { isLoopback } from '../../../metadata/config/broker-config.ts'
+import { DEFAULT_HOST } from '../discovery/default-address.ts'
+import type { StartArguments } from './options/arguments.ts'
 
 /** The peers that can reach a node's ports. */
 export interface ContainerAccess {

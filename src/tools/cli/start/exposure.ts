@@ -1,9 +1,9 @@
-import { WILDCARDS } from '../../../metadata/config/broker-config.js'
-import { requiresAuthentication } from '../../../metadata/config/listener-config.js'
-import type { Exposure } from '../discovery/broker-record.js'
-import type { StartResult } from '../discovery/started.js'
-import { isForLocalContainers } from './container-access.js'
-import type { StartArguments } from './options/arguments.js'
+import { WILDCARDS } from '../../../metadata/config/broker-config.ts'
+import { requiresAuthentication } from '../../../metadata/config/listener-config.ts'
+import type { Exposure } from '../discovery/broker-record.ts'
+import type { StartResult } from '../discovery/started.ts'
+import { isForLocalContainers } from './container-access.ts'
+import type { StartArguments } from './options/arguments.ts'
 
 /** Returns the client ports that listen on all interfaces, or undefined if there are none. */
 export function findExposure(

@@ -1,11 +1,11 @@
-import { namedPathType } from '../../../env/disk/host-files.js'
-import { NodeDisk } from '../../../env/disk/node-disk.js'
+import { namedPathType } from '../../../env/disk/host-files.ts'
+import { NodeDisk } from '../../../env/disk/node-disk.ts'
 import {
   offsetOfFile,
   PARTITION_METADATA_FILE,
   parseLogDirectoryName,
-} from '../../../storage/file-names.js'
-import { NODE_DIRECTORY } from '../discovery/data-directory.js'
+} from '../../../storage/file-names.ts'
+import { NODE_DIRECTORY } from '../discovery/data-directory.ts'
 
 /** The names that samsa, Apache Kafka and the system create in a data directory, apart from current logs. */
 const OWN_NAMES: readonly RegExp[] = [

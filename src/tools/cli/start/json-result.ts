@@ -1,8 +1,8 @@
 // The one line that `samsa start --json` prints. The kits read its fields.
 import { resolve } from 'node:path'
-import type { Started, StartResult } from '../discovery/started.js'
-import { escapeJson } from '../terminal/terminal.js'
-import { readKcatSettings } from './security/kcat-settings.js'
+import type { Started, StartResult } from '../discovery/started.ts'
+import { escapeJson } from '../terminal/terminal.ts'
+import { readKcatSettings } from './security/kcat-settings.ts'
 
 /** Defined by the build. */
 declare const SAMSA_VERSION: string

@@ -1,22 +1,22 @@
 import { resolve } from 'node:path'
-import { NodeDisk } from '../../../env/disk/node-disk.js'
-import { startDetached } from '../../../env/process/child-processes.js'
-import { PARENT_VARIABLE, terminate } from '../../../env/process/processes.js'
-import { exitProcess, onStopSignal } from '../../../env/process/signals.js'
-import { randomUuid, systemRandom } from '../../../env/random.js'
-import { pause, systemClock } from '../../../env/time/clock.js'
+import { NodeDisk } from '../../../env/disk/node-disk.ts'
+import { startDetached } from '../../../env/process/child-processes.ts'
+import { PARENT_VARIABLE, terminate } from '../../../env/process/processes.ts'
+import { exitProcess, onStopSignal } from '../../../env/process/signals.ts'
+import { randomUuid, systemRandom } from '../../../env/random.ts'
+import { pause, systemClock } from '../../../env/time/clock.ts'
 import {
   BACKGROUND_VARIABLE,
   BrokerRecord,
   type BrokerState,
   localAddressOf,
   logFileIn,
-} from '../discovery/broker-record.js'
-import { readStartFailure } from '../discovery/start-failure.js'
-import type { Started } from '../discovery/started.js'
-import { createStateDirectory } from '../discovery/state-directory.js'
-import type { Environment } from '../parsing/environment.js'
-import { printWarning } from '../terminal/terminal.js'
+} from '../discovery/broker-record.ts'
+import { readStartFailure } from '../discovery/start-failure.ts'
+import type { Started } from '../discovery/started.ts'
+import { createStateDirectory } from '../discovery/state-directory.ts'
+import type { Environment } from '../parsing/environment.ts'
+import { printWarning } from '../terminal/terminal.ts'
 
 const POLL_MS = 10
 

@@ -1,14 +1,14 @@
 import { isDeepStrictEqual } from 'node:util'
-import { currentDirectory } from '../../../env/disk/absolute-path.js'
-import type { DiskLock } from '../../../env/disk/disk.js'
-import { namedPathType } from '../../../env/disk/host-files.js'
-import { NodeDisk } from '../../../env/disk/node-disk.js'
-import type { Logger } from '../../../env/logger.js'
-import { addressText } from '../../../env/net/address-text.js'
-import { HAS_SIGNALS } from '../../../env/process/processes.js'
-import { randomUuid, systemRandom } from '../../../env/random.js'
-import { pause, systemClock } from '../../../env/time/clock.js'
-import { BROKER_RECORD_FILE } from '../../../storage/file-names.js'
+import { currentDirectory } from '../../../env/disk/absolute-path.ts'
+import type { DiskLock } from '../../../env/disk/disk.ts'
+import { namedPathType } from '../../../env/disk/host-files.ts'
+import { NodeDisk } from '../../../env/disk/node-disk.ts'
+import type { Logger } from '../../../env/logger.ts'
+import { addressText } from '../../../env/net/address-text.ts'
+import { HAS_SIGNALS } from '../../../env/process/processes.ts'
+import { randomUuid, systemRandom } from '../../../env/random.ts'
+import { pause, systemClock } from '../../../env/time/clock.ts'
+import { BROKER_RECORD_FILE } from '../../../storage/file-names.ts'
 import {
   BACKGROUND_VARIABLE,
   BrokerRecord,
@@ -18,20 +18,20 @@ import {
   publishState,
   REFRESH_MS,
   stateFileIn,
-} from '../discovery/broker-record.js'
-import { DEFAULT_PORT } from '../discovery/default-address.js'
-import { LOOPBACK_HOSTS } from '../discovery/local-brokers.js'
-import type { StartResult } from '../discovery/started.js'
+} from '../discovery/broker-record.ts'
+import { DEFAULT_PORT } from '../discovery/default-address.ts'
+import { LOOPBACK_HOSTS } from '../discovery/local-brokers.ts'
+import type { StartResult } from '../discovery/started.ts'
 import {
   createStateDirectory,
   listStateDirectories,
   restoreStateDirectory,
-} from '../discovery/state-directory.js'
-import type { Environment } from '../parsing/environment.js'
-import { NODE_VARIABLE } from '../terminal/log.js'
-import { findExposure } from './exposure.js'
-import type { StartArguments } from './options/arguments.js'
-import { hasProjectData } from './project-data.js'
+} from '../discovery/state-directory.ts'
+import type { Environment } from '../parsing/environment.ts'
+import { NODE_VARIABLE } from '../terminal/log.ts'
+import { findExposure } from './exposure.ts'
+import type { StartArguments } from './options/arguments.ts'
+import { hasProjectData } from './project-data.ts'
 
 /** Defined by the build. */
 declare const SAMSA_VERSION: string
@@ -54,8 +54,10 @@ export class OwnRecord {
   #published: BrokerState | undefined
   /** The data directory that has a copy of the record. */
   #data: string | undefined
+  private readonly environment: Environment
 
-  constructor(private readonly environment: Environment) {
+  constructor(environment: Environment) {
+    this.environment = environment
     const directory = environment[BACKGROUND_VARIABLE]
     // The directory is deleted at exit, so it must be one that the launcher has created.
     this.isBackground =

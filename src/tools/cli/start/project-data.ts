@@ -1,18 +1,18 @@
 // Operations on the data directory of a project.
 
 import { basename, dirname, isAbsolute, relative, resolve, sep } from 'node:path'
-import { absolutePath } from '../../../env/disk/absolute-path.js'
-import { namedPathType, realPath } from '../../../env/disk/host-files.js'
-import { mountPoints, writeDenial } from '../../../env/disk/mounts.js'
-import { NodeDisk } from '../../../env/disk/node-disk.js'
-import type { Logger } from '../../../env/logger.js'
-import { systemClock } from '../../../env/time/clock.js'
-import { METADATA_TOPIC } from '../../../protocol/metadata-topic.js'
-import { META_PROPERTIES_FILE } from '../../../storage/file-names.js'
-import { withAdvice } from '../../../util/error-message.js'
-import { counted, listed } from '../../../util/format.js'
-import { findControllerMismatch } from '../../embedded/cluster/cluster-directory.js'
-import { hideFromGit, isUnused, protectDirectory } from '../../embedded/seed/data-protection.js'
+import { absolutePath } from '../../../env/disk/absolute-path.ts'
+import { namedPathType, realPath } from '../../../env/disk/host-files.ts'
+import { mountPoints, writeDenial } from '../../../env/disk/mounts.ts'
+import { NodeDisk } from '../../../env/disk/node-disk.ts'
+import type { Logger } from '../../../env/logger.ts'
+import { systemClock } from '../../../env/time/clock.ts'
+import { METADATA_TOPIC } from '../../../protocol/metadata-topic.ts'
+import { META_PROPERTIES_FILE } from '../../../storage/file-names.ts'
+import { withAdvice } from '../../../util/error-message.ts'
+import { counted, listed } from '../../../util/format.ts'
+import { findControllerMismatch } from '../../embedded/cluster/cluster-directory.ts'
+import { hideFromGit, isUnused, protectDirectory } from '../../embedded/seed/data-protection.ts'
 import {
   DEFAULT_CLUSTER_DIR,
   DEFAULT_DATA_DIR,
@@ -22,10 +22,10 @@ import {
   NODE_DIRECTORY,
   readMarker,
   writeMarker,
-} from '../discovery/data-directory.js'
-import type { BrokerProject } from '../discovery/project-discovery.js'
-import { foreignEntries } from './foreign-entries.js'
-import { isSecured, type StartArguments } from './options/arguments.js'
+} from '../discovery/data-directory.ts'
+import type { BrokerProject } from '../discovery/project-discovery.ts'
+import { foreignEntries } from './foreign-entries.ts'
+import { isSecured, type StartArguments } from './options/arguments.ts'
 
 /** Returns an absolute path. It does not apply to a properties file or a container. */
 export const dataDirectoryOf = ({ directory, brokers }: StartArguments): string =>

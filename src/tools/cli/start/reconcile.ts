@@ -1,26 +1,27 @@
-import type { Logger } from '../../../env/logger.js'
-import type { LocalBrokers } from '../../diagnostics/local-broker.js'
-import { CleanupHold } from '../../embedded/seed/cleanup-hold.js'
-import type { LoadedSeed } from '../../embedded/seed/loaded-seed.js'
-import { SeedComparison } from '../../embedded/seed/seed-comparison.js'
-import { loadTrackedSeed } from '../../embedded/seed/seed-file.js'
-import { liftSeededLimits } from '../../embedded/seed/seeded-limits.js'
-import { readMarker } from '../discovery/data-directory.js'
-import type { StartArguments } from './options/arguments.js'
-import type { DataState, OwnRecord } from './own-record.js'
-import { dataDirectoryOf, hasProjectData } from './project-data.js'
+import type { Logger } from '../../../env/logger.ts'
+import type { LocalBrokers } from '../../diagnostics/local-broker.ts'
+import { CleanupHold } from '../../embedded/seed/cleanup-hold.ts'
+import type { LoadedSeed } from '../../embedded/seed/loaded-seed.ts'
+import { SeedComparison } from '../../embedded/seed/seed-comparison.ts'
+import { loadTrackedSeed } from '../../embedded/seed/seed-file.ts'
+import { liftSeededLimits } from '../../embedded/seed/seeded-limits.ts'
+import { readMarker } from '../discovery/data-directory.ts'
+import type { StartArguments } from './options/arguments.ts'
+import type { DataState, OwnRecord } from './own-record.ts'
+import { dataDirectoryOf, hasProjectData } from './project-data.ts'
 
 /** The comparison of one start's seeds and settings with its data. */
 export class Reconciliation {
   /** Undefined if the data cannot have records of an earlier start, or if other processes own it. */
   readonly #hold: CleanupHold | undefined
   #comparison: SeedComparison | undefined
+  private readonly args: StartArguments
+  private readonly tracked: readonly LoadedSeed[] | undefined
 
   /** @param tracked the loaded seeds, if the data directory records them */
-  private constructor(
-    private readonly args: StartArguments,
-    private readonly tracked: readonly LoadedSeed[] | undefined,
-  ) {
+  private constructor(args: StartArguments, tracked: readonly LoadedSeed[] | undefined) {
+    this.args = args
+    this.tracked = tracked
     if (args.memory || args.separateProcesses) return
     const marker = readMarker(dataDirectoryOf(args))
     this.#hold = new CleanupHold({

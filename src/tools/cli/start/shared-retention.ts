@@ -1,9 +1,9 @@
 // A local broker keeps its records by a static setting. A node that joins it has Kafka's seven days, and would
 // delete the older records of the partitions that it receives.
 
-import { ConfigResourceType } from '../../../metadata/config/resource.js'
-import { Admin } from '../../admin/admin.js'
-import type { LocalBrokers } from '../../diagnostics/local-broker.js'
+import { ConfigResourceType } from '../../../metadata/config/resource.ts'
+import { Admin } from '../../admin/admin.ts'
+import type { LocalBrokers } from '../../diagnostics/local-broker.ts'
 
 const RETENTION = 'log.retention.ms'
 /** In the order of their precedence. */

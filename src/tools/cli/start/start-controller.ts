@@ -1,12 +1,12 @@
-import type { Disk } from '../../../env/disk/disk.js'
-import type { Logger } from '../../../env/logger.js'
-import { machineName } from '../../../env/net/host.js'
-import { systemNetwork } from '../../../env/net/node-network.js'
-import { systemRandom } from '../../../env/random.js'
-import { systemClocks } from '../../../env/time/clock.js'
-import { ControllerServer } from '../../../node/controller-server.js'
-import { advertisedHostName, type NodeConfiguration } from '../../../node/node-properties.js'
-import { openExecutor } from '../../../node/open-executor.js'
+import type { Disk } from '../../../env/disk/disk.ts'
+import type { Logger } from '../../../env/logger.ts'
+import { machineName } from '../../../env/net/host.ts'
+import { systemNetwork } from '../../../env/net/node-network.ts'
+import { systemRandom } from '../../../env/random.ts'
+import { systemClocks } from '../../../env/time/clock.ts'
+import { ControllerServer } from '../../../node/controller-server.ts'
+import { advertisedHostName, type NodeConfiguration } from '../../../node/node-properties.ts'
+import { openExecutor } from '../../../node/open-executor.ts'
 
 export interface ControllerOptions extends NodeConfiguration {
   readonly disk: Disk

@@ -1,52 +1,52 @@
 // Starts the node or the cluster that the arguments describe.
 
-import { absolutePath } from '../../../env/disk/absolute-path.js'
-import { isDirectoryRemoved } from '../../../env/disk/disk.js'
-import { MemoryStore } from '../../../env/disk/memory-disk.js'
-import { mountPoints, writeDenial } from '../../../env/disk/mounts.js'
-import { NodeDisk } from '../../../env/disk/node-disk.js'
-import type { Logger } from '../../../env/logger.js'
-import { addressText } from '../../../env/net/address-text.js'
-import { interfaceAddresses } from '../../../env/net/host.js'
-import { systemClock } from '../../../env/time/clock.js'
-import type { Endpoint } from '../../../metadata/cluster.js'
+import { absolutePath } from '../../../env/disk/absolute-path.ts'
+import { isDirectoryRemoved } from '../../../env/disk/disk.ts'
+import { MemoryStore } from '../../../env/disk/memory-disk.ts'
+import { mountPoints, writeDenial } from '../../../env/disk/mounts.ts'
+import { NodeDisk } from '../../../env/disk/node-disk.ts'
+import type { Logger } from '../../../env/logger.ts'
+import { addressText } from '../../../env/net/address-text.ts'
+import { interfaceAddresses } from '../../../env/net/host.ts'
+import { systemClock } from '../../../env/time/clock.ts'
+import type { Endpoint } from '../../../metadata/cluster.ts'
 import {
   DEFAULT_MEMORY_BYTES,
   entriesOf,
   type NodeConfiguration,
-} from '../../../node/node-properties.js'
-import type { TopicToCreate } from '../../admin/admin.js'
-import { loadConsole } from '../../console/load-console.js'
-import type { LocalBrokers } from '../../diagnostics/local-broker.js'
-import { EmbeddedBroker } from '../../embedded/embedded-broker.js'
-import type { EmbeddedCluster } from '../../embedded/embedded-cluster.js'
-import type { CliNodeOptions } from '../../embedded/nodes/broker-parts.js'
-import type { BrokerSecurity } from '../../embedded/nodes/security/broker-security.js'
-import { OPTION_NAMES, START_OPTIONS } from '../../embedded/options/option-table.js'
-import type { BrokerOptions, ClusterOptions } from '../../embedded/options/start-options.js'
-import { joinExploration } from '../../explore/trial/join.js'
-import { resolveControlToken } from '../discovery/control-token.js'
-import { DEFAULT_CLUSTER_DIR } from '../discovery/data-directory.js'
-import { DEFAULT_PORT } from '../discovery/default-address.js'
-import type { StartResult } from '../discovery/started.js'
-import { NODE_VARIABLE } from '../terminal/log.js'
-import { containerAccess } from './container-access.js'
-import { withFileVariables } from './image/bitnami.js'
+} from '../../../node/node-properties.ts'
+import type { TopicToCreate } from '../../admin/admin.ts'
+import { loadConsole } from '../../console/load-console.ts'
+import type { LocalBrokers } from '../../diagnostics/local-broker.ts'
+import { EmbeddedBroker } from '../../embedded/embedded-broker.ts'
+import type { EmbeddedCluster } from '../../embedded/embedded-cluster.ts'
+import type { CliNodeOptions } from '../../embedded/nodes/broker-parts.ts'
+import type { BrokerSecurity } from '../../embedded/nodes/security/broker-security.ts'
+import { OPTION_NAMES, START_OPTIONS } from '../../embedded/options/option-table.ts'
+import type { BrokerOptions, ClusterOptions } from '../../embedded/options/start-options.ts'
+import { joinExploration } from '../../explore/trial/join.ts'
+import { resolveControlToken } from '../discovery/control-token.ts'
+import { DEFAULT_CLUSTER_DIR } from '../discovery/data-directory.ts'
+import { DEFAULT_PORT } from '../discovery/default-address.ts'
+import type { StartResult } from '../discovery/started.ts'
+import { NODE_VARIABLE } from '../terminal/log.ts'
+import { containerAccess } from './container-access.ts'
+import { withFileVariables } from './image/bitnami.ts'
 import {
   limitReplicas,
   parseStartupTopics,
   StartupTopics,
   seedOfTopics,
-} from './image/startup-topics.js'
-import { checkVolumes } from './image/volumes.js'
-import { isSecured, type StartArguments } from './options/arguments.js'
-import { buildConfiguration } from './options/configuration.js'
-import { selectClusterId } from './options/container.js'
-import { type OwnRecord, selectLocalAddress } from './own-record.js'
-import { protectionOf } from './project-data.js'
-import type { SecuredStartOptions } from './security/start-secured.js'
-import { shareRetention } from './shared-retention.js'
-import { startController } from './start-controller.js'
+} from './image/startup-topics.ts'
+import { checkVolumes } from './image/volumes.ts'
+import { isSecured, type StartArguments } from './options/arguments.ts'
+import { buildConfiguration } from './options/configuration.ts'
+import { selectClusterId } from './options/container.ts'
+import { type OwnRecord, selectLocalAddress } from './own-record.ts'
+import { protectionOf } from './project-data.ts'
+import type { SecuredStartOptions } from './security/start-secured.ts'
+import { shareRetention } from './shared-retention.ts'
+import { startController } from './start-controller.ts'
 
 /** The options that need a broker, with their flags. */
 const BROKER_OPTIONS = {
@@ -182,7 +182,7 @@ async function withSecurity(
   ) => Promise<StartResult>,
 ): Promise<StartResult> {
   if (!isSecured(args)) return run()
-  const { startSecured } = await import('./security/start-secured.js')
+  const { startSecured } = await import('./security/start-secured.ts')
   return startSecured(args, { ...options, openStateDirectory: () => record.open() }, run)
 }
 
@@ -196,7 +196,7 @@ async function startCluster(
   const { port = DEFAULT_PORT, directory: dataDir = DEFAULT_CLUSTER_DIR, memory } = args
   const protect = protectionOf(args, memory ? undefined : [dataDir])
   if (args.separateProcesses) {
-    const { startBrokerProcesses } = await import('./broker-processes.js')
+    const { startBrokerProcesses } = await import('./broker-processes.ts')
     const started = await startBrokerProcesses({
       args,
       brokers,
@@ -208,7 +208,7 @@ async function startCluster(
     protect()
     return started
   }
-  const { EmbeddedCluster } = await import('../../embedded/embedded-cluster.js')
+  const { EmbeddedCluster } = await import('../../embedded/embedded-cluster.ts')
   const options: ClusterOptions = {
     ...commonOptions(args),
     brokers,

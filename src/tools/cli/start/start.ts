@@ -1,29 +1,29 @@
-import { isDirectoryRemoved } from '../../../env/disk/disk.js'
-import { type Logger, withFields } from '../../../env/logger.js'
-import { openHealthSocket } from '../../../env/net/health-socket.js'
-import { parentEnded, STOP_ON_EOF_VARIABLE, stdinClosed } from '../../../env/process/processes.js'
-import { exitProcess, ServerSignals } from '../../../env/process/signals.js'
-import { systemClock } from '../../../env/time/clock.js'
-import type { BrokerState } from '../discovery/broker-record.js'
-import { describeExposure, describeHeldTopics } from '../discovery/project-changes.js'
-import { describeDifferences } from '../discovery/seed-differences.js'
-import type { StartResult } from '../discovery/started.js'
-import { createLogger, type LogFormat, NODE_VARIABLE } from '../terminal/log.js'
+import { isDirectoryRemoved } from '../../../env/disk/disk.ts'
+import { type Logger, withFields } from '../../../env/logger.ts'
+import { openHealthSocket } from '../../../env/net/health-socket.ts'
+import { parentEnded, STOP_ON_EOF_VARIABLE, stdinClosed } from '../../../env/process/processes.ts'
+import { exitProcess, ServerSignals } from '../../../env/process/signals.ts'
+import { systemClock } from '../../../env/time/clock.ts'
+import type { BrokerState } from '../discovery/broker-record.ts'
+import { describeExposure, describeHeldTopics } from '../discovery/project-changes.ts'
+import { describeDifferences } from '../discovery/seed-differences.ts'
+import type { StartResult } from '../discovery/started.ts'
+import { createLogger, type LogFormat, NODE_VARIABLE } from '../terminal/log.ts'
 import {
   ignoreClosedOutput,
   isStderrTerminal,
   isStdoutTerminal,
   print,
-} from '../terminal/terminal.js'
-import { withConflictingProject } from './conflicts.js'
-import { readyLine } from './json-result.js'
-import type { StartArguments } from './options/arguments.js'
-import { containerLogLevel, containerRegistryPort, startedLines } from './options/container.js'
-import { OwnRecord } from './own-record.js'
-import { markProjectData, prepareProjectData } from './project-data.js'
-import { Reconciliation } from './reconcile.js'
-import { startNodes } from './start-nodes.js'
-import { welcome } from './welcome.js'
+} from '../terminal/terminal.ts'
+import { withConflictingProject } from './conflicts.ts'
+import { readyLine } from './json-result.ts'
+import type { StartArguments } from './options/arguments.ts'
+import { containerLogLevel, containerRegistryPort, startedLines } from './options/container.ts'
+import { OwnRecord } from './own-record.ts'
+import { markProjectData, prepareProjectData } from './project-data.ts'
+import { Reconciliation } from './reconcile.ts'
+import { startNodes } from './start-nodes.ts'
+import { welcome } from './welcome.ts'
 
 const FAILED = 1
 
@@ -170,6 +170,6 @@ function withContainerOptions(args: StartArguments): StartArguments {
 /** Adds the settings for `--as-version`, which controllers need too. */
 async function withRelease(args: StartArguments): Promise<StartArguments> {
   if (args.asVersion === undefined) return args
-  const { releaseSettings } = await import('../../embedded/faults/release-versions.js')
+  const { releaseSettings } = await import('../../embedded/faults/release-versions.ts')
   return { ...args, settings: [...releaseSettings(args.asVersion), ...args.settings] }
 }

@@ -1,9 +1,9 @@
-import { registrySettings } from '../../../metadata/config/schema-validation.js'
-import { loadConsole } from '../../console/load-console.js'
-import { EmbeddedBroker } from '../../embedded/embedded-broker.js'
-import { EmbeddedCluster } from '../../embedded/embedded-cluster.js'
-import { scratchOptions } from '../../embedded/options/scratch-options.js'
-import type { StartArguments } from './options/arguments.js'
+import { registrySettings } from '../../../metadata/config/schema-validation.ts'
+import { loadConsole } from '../../console/load-console.ts'
+import { EmbeddedBroker } from '../../embedded/embedded-broker.ts'
+import { EmbeddedCluster } from '../../embedded/embedded-cluster.ts'
+import { scratchOptions } from '../../embedded/options/scratch-options.ts'
+import type { StartArguments } from './options/arguments.ts'
 
 type TrialOptions = Partial<
   Pick<StartArguments, 'seeds' | 'config' | 'brokers' | 'asVersion' | 'schemaRegistryPort'>

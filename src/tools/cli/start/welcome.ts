@@ -1,9 +1,9 @@
 import { parse, relative, resolve } from 'node:path'
-import { shellQuote } from '../../../util/shell-quote.js'
-import { DEFAULT_ADDRESS } from '../discovery/default-address.js'
-import { findProject } from '../discovery/project-discovery.js'
-import type { LoginFiles, Started } from '../discovery/started.js'
-import type { Environment } from '../parsing/environment.js'
+import { shellQuote } from '../../../util/shell-quote.ts'
+import { DEFAULT_ADDRESS } from '../discovery/default-address.ts'
+import { findProject } from '../discovery/project-discovery.ts'
+import type { LoginFiles, Started } from '../discovery/started.ts'
+import type { Environment } from '../parsing/environment.ts'
 
 /**
  * Builds the startup message. Programs parse the ready line and the lines with URLs.

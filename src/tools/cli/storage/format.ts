@@ -1,20 +1,20 @@
-import type { Disk } from '../../../env/disk/disk.js'
-import { type Random, randomUuid } from '../../../env/random.js'
-import { bootstrapRecords } from '../../../metadata/bootstrap.js'
-import type { BrokerConfig } from '../../../metadata/config/broker-config.js'
+import type { Disk } from '../../../env/disk/disk.ts'
+import { type Random, randomUuid } from '../../../env/random.ts'
+import { bootstrapRecords } from '../../../metadata/bootstrap.ts'
+import type { BrokerConfig } from '../../../metadata/config/broker-config.ts'
 import {
   type MetadataVersion,
   productionVersions,
   versionOfText,
-} from '../../../metadata/metadata-versions.js'
-import { encodeRecord, type NewRecord } from '../../../metadata/record.js'
-import { writeBootstrapCheckpoint, writeVoters } from '../../../raft/format.js'
-import { parseScramArgument } from '../../../security/sasl/scram/scram-argument.js'
-import { encodeMetaProperties } from '../../../storage/directories/meta-properties.js'
-import { META_PROPERTIES_FILE } from '../../../storage/file-names.js'
-import { type InitialController, initialControllers } from './initial-controllers.js'
-import { initialLevels, parseFeatureLevel, parseReleaseVersion } from './initial-levels.js'
-import { type MetaProperties, readMetaProperties, verifyDirectories } from './log-directories.js'
+} from '../../../metadata/metadata-versions.ts'
+import { encodeRecord, type NewRecord } from '../../../metadata/record.ts'
+import { writeBootstrapCheckpoint, writeVoters } from '../../../raft/format.ts'
+import { parseScramArgument } from '../../../security/sasl/scram/scram-argument.ts'
+import { encodeMetaProperties } from '../../../storage/directories/meta-properties.ts'
+import { META_PROPERTIES_FILE } from '../../../storage/file-names.ts'
+import { type InitialController, initialControllers } from './initial-controllers.ts'
+import { initialLevels, parseFeatureLevel, parseReleaseVersion } from './initial-levels.ts'
+import { type MetaProperties, readMetaProperties, verifyDirectories } from './log-directories.ts'
 
 const FIRST_WITH_SCRAM = versionOfText('3.5-IV2')!
 

@@ -1,6 +1,6 @@
-import type { Disk } from '../../../env/disk/disk.js'
-import { META_PROPERTIES_FILE } from '../../../storage/file-names.js'
-import { type MetaProperties, readMetaProperties, ZOOKEEPER_VERSION } from './log-directories.js'
+import type { Disk } from '../../../env/disk/disk.ts'
+import { META_PROPERTIES_FILE } from '../../../storage/file-names.ts'
+import { type MetaProperties, readMetaProperties, ZOOKEEPER_VERSION } from './log-directories.ts'
 
 /** A report on a node's log directories. */
 export interface StorageInfo {

@@ -1,6 +1,6 @@
-import { MAX_PORT } from '../../../env/net/address-text.js'
-import { parseUuid } from '../../../protocol/codec/uuid.js'
-import type { ReplicaKey } from '../../../raft/voter-set.js'
+import { MAX_PORT } from '../../../env/net/address-text.ts'
+import { parseUuid } from '../../../protocol/codec/uuid.ts'
+import type { ReplicaKey } from '../../../raft/voter-set.ts'
 
 /** An entry of `--initial-controllers`. */
 export interface InitialController {

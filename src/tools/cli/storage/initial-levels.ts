@@ -1,4 +1,4 @@
-import { KRAFT_VERSION, METADATA_VERSION, supportedFeatures } from '../../../metadata/features.js'
+import { KRAFT_VERSION, METADATA_VERSION, supportedFeatures } from '../../../metadata/features.ts'
 import {
   defaultLevels,
   defaultVersion,
@@ -8,7 +8,7 @@ import {
   requiredMetadataVersion,
   versionOfLevel,
   versionOfText,
-} from '../../../metadata/metadata-versions.js'
+} from '../../../metadata/metadata-versions.ts'
 
 const MAX_SHORT = 0x7fff
 const DYNAMIC =

@@ -1,8 +1,8 @@
-import type { Disk } from '../../../env/disk/disk.js'
-import { parseUuid } from '../../../protocol/codec/uuid.js'
-import { parseProperties } from '../../../protocol/java/properties.js'
-import { META_PROPERTIES_FILE } from '../../../storage/file-names.js'
-import { textOrLatin1 } from '../../../util/text.js'
+import type { Disk } from '../../../env/disk/disk.ts'
+import { parseUuid } from '../../../protocol/codec/uuid.ts'
+import { parseProperties } from '../../../protocol/java/properties.ts'
+import { META_PROPERTIES_FILE } from '../../../storage/file-names.ts'
+import { textOrLatin1 } from '../../../util/text.ts'
 
 /** The entries of a `meta.properties` file, sorted by name. */
 export type MetaProperties = ReadonlyMap<string, string>

@@ -1,8 +1,8 @@
-import type { Disk } from '../../../env/disk/disk.js'
-import { BrokerConfig } from '../../../metadata/config/broker-config.js'
-import type { Environment } from '../parsing/environment.js'
-import { buildConfiguration, readProperties } from '../start/options/configuration.js'
-import { parseStartArguments } from '../start/options/resolve-arguments.js'
+import type { Disk } from '../../../env/disk/disk.ts'
+import { BrokerConfig } from '../../../metadata/config/broker-config.ts'
+import type { Environment } from '../parsing/environment.ts'
+import { buildConfiguration, readProperties } from '../start/options/configuration.ts'
+import { parseStartArguments } from '../start/options/resolve-arguments.ts'
 
 const VOTERS = 'controller.quorum.voters'
 const BOOTSTRAP = 'controller.quorum.bootstrap.servers'

@@ -1,8 +1,8 @@
 // A table that fits a terminal. The cells for which a row has no space get lines of their own.
 
-import { once } from '../../../protocol/once.js'
-import { cell } from './table.js'
-import { padEnd, textWidth } from './text-width.js'
+import { once } from '../../../protocol/once.ts'
+import { cell } from './table.ts'
+import { padEnd, textWidth } from './text-width.ts'
 
 const GAP = '  '
 /** Aligns the lines of the usual cells: `value:` and `headers:`. */
@@ -26,14 +26,22 @@ export interface FittedColumn {
 export class FittedTable {
   /** The columns in the row itself. */
   readonly #inline: readonly FittedColumn[]
+  private readonly columns: readonly FittedColumn[]
+  private readonly movable: readonly string[]
+  private readonly width: number
+  private readonly onTruncated: () => void
 
   /** @param movable the names of the columns that can leave the row, in the order in which they do */
   constructor(
-    private readonly columns: readonly FittedColumn[],
-    private readonly movable: readonly string[],
-    private readonly width: number,
-    private readonly onTruncated: () => void,
+    columns: readonly FittedColumn[],
+    movable: readonly string[],
+    width: number,
+    onTruncated: () => void,
   ) {
+    this.columns = columns
+    this.movable = movable
+    this.width = width
+    this.onTruncated = onTruncated
     let inline = columns
     for (const name of movable) {
       if (inline.reduce((sum, each) => sum + GAP.length + each.width, -GAP.length) <= width) break

@@ -1,6 +1,6 @@
-import { dispatchPendingSignals } from '../../../env/process/signals.js'
-import { SizeLimitError } from '../../../util/text.js'
-import { inputBytes } from './terminal.js'
+import { dispatchPendingSignals } from '../../../env/process/signals.ts'
+import { SizeLimitError } from '../../../util/text.ts'
+import { inputBytes } from './terminal.ts'
 
 const LINE_FEED = 0x0a
 const CARRIAGE_RETURN = 0x0d
@@ -9,16 +9,20 @@ const MAX_LINE_BYTES = 100 * 1024 * 1024
 
 /** Consecutive lines of an input, without an object for each. */
 export class LineBlock {
+  readonly bytes: Buffer
+  readonly ends: readonly number[]
+  readonly first: number
+
   /**
    * @param bytes the lines, each followed by LF
    * @param ends the positions of those LFs
    * @param first the zero-based number of the first line
    */
-  constructor(
-    readonly bytes: Buffer,
-    readonly ends: readonly number[],
-    readonly first: number,
-  ) {}
+  constructor(bytes: Buffer, ends: readonly number[], first: number) {
+    this.bytes = bytes
+    this.ends = ends
+    this.first = first
+  }
 
   static of(lines: readonly Buffer[], first: number): LineBlock {
     let end = -1

@@ -1,10 +1,10 @@
 import { inspect } from 'node:util'
 import pino from 'pino'
-import { AdjustableLogger, type Log4jLevel, type Logger } from '../../../env/logger.js'
-import { writeToStderr } from '../../../env/process/stdio.js'
-import { once } from '../../../protocol/once.js'
-import type { LogLevel } from './log-levels.js'
-import { escapeControls } from './terminal.js'
+import { AdjustableLogger, type Log4jLevel, type Logger } from '../../../env/logger.ts'
+import { writeToStderr } from '../../../env/process/stdio.ts'
+import { once } from '../../../protocol/once.ts'
+import type { LogLevel } from './log-levels.ts'
+import { escapeControls } from './terminal.ts'
 
 /** Holds the node ID of a process that shares its log output with other nodes. */
 export const NODE_VARIABLE = 'SAMSA_NODE'

@@ -1,9 +1,9 @@
 // The output of `samsa acls needed` and `samsa exec --needed-acls`.
 
-import { listed } from '../../../util/format.js'
-import { aclEntries, flowYaml, kafkaAclsOptions } from '../../diagnostics/acls/acl-text.js'
-import type { NeededAcls, NeededResource } from '../../embedded/options/needed-acls.js'
-import { escapeControls } from './terminal.js'
+import { listed } from '../../../util/format.ts'
+import { aclEntries, flowYaml, kafkaAclsOptions } from '../../diagnostics/acls/acl-text.ts'
+import type { NeededAcls, NeededResource } from '../../embedded/options/needed-acls.ts'
+import { escapeControls } from './terminal.ts'
 
 export const ACL_FORMATS = ['project', 'kafka-acls'] as const
 export type AclFormat = (typeof ACL_FORMATS)[number]

@@ -1,5 +1,5 @@
-import type { Clock } from '../../../env/time/clock.js'
-import { isStderrTerminal, writeStderr } from './terminal.js'
+import type { Clock } from '../../../env/time/clock.ts'
+import { isStderrTerminal, writeStderr } from './terminal.ts'
 
 /** A short task shows no progress. */
 const DELAY_MS = 1000
@@ -12,12 +12,18 @@ export class Progress {
   #nextMs: number
   #isShown = false
   #lastLogged: string | undefined
+  private readonly clock: Pick<Clock, 'monotonicMs'>
+  private readonly isTerminal: boolean
+  private readonly write: (text: string) => void
 
   constructor(
-    private readonly clock: Pick<Clock, 'monotonicMs'>,
-    private readonly isTerminal: boolean = isStderrTerminal(),
-    private readonly write: (text: string) => void = writeStderr,
+    clock: Pick<Clock, 'monotonicMs'>,
+    isTerminal: boolean = isStderrTerminal(),
+    write: (text: string) => void = writeStderr,
   ) {
+    this.clock = clock
+    this.isTerminal = isTerminal
+    this.write = write
     this.#nextMs = clock.monotonicMs() + DELAY_MS
   }
 

@@ -1,5 +1,5 @@
-import { escapeControls } from './terminal.js'
-import { padEnd, textWidth } from './text-width.js'
+import { escapeControls } from './terminal.ts'
+import { padEnd, textWidth } from './text-width.ts'
 
 const GAP = '  '
 /** A wider cell does not widen its column, because that would pad thousands of rows. */

@@ -1,8 +1,8 @@
-import { stdinChunks } from '../../../env/process/stdin.js'
-import { isStdoutFile, writeStdoutFile } from '../../../env/process/stdout-file.js'
-import { once } from '../../../protocol/once.js'
-import { unicodeEscape } from '../../../util/bidi.js'
-import { OutputError } from './output-error.js'
+import { stdinChunks } from '../../../env/process/stdin.ts'
+import { isStdoutFile, writeStdoutFile } from '../../../env/process/stdout-file.ts'
+import { once } from '../../../protocol/once.ts'
+import { unicodeEscape } from '../../../util/bidi.ts'
+import { OutputError } from './output-error.ts'
 
 export const inputBytes = stdinChunks
 

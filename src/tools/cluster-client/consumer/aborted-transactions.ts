@@ -6,7 +6,7 @@ import {
   lastOffset,
   producerId,
   recordsOf,
-} from '../../../protocol/records/index.js'
+} from '../../../protocol/records/index.ts'
 
 /**
  * Identifies the fetched batches that belong to aborted transactions. Check batches in offset

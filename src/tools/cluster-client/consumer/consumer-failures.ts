@@ -1,7 +1,7 @@
-import { hasCode, isRetriablePartitionError, RETRY_TIMEOUT_MS } from '../../../client/retry.js'
-import { NetworkError } from '../../../env/net/network.js'
-import type { Clock } from '../../../env/time/clock.js'
-import { ErrorCode } from '../../../protocol/errors.js'
+import { hasCode, isRetriablePartitionError, RETRY_TIMEOUT_MS } from '../../../client/retry.ts'
+import { NetworkError } from '../../../env/net/network.ts'
+import type { Clock } from '../../../env/time/clock.ts'
+import { ErrorCode } from '../../../protocol/errors.ts'
 
 const MAX_WARNINGS = 100
 
@@ -29,11 +29,13 @@ export class ConsumerFailures {
   readonly #streaks = new Map<string, Streak>()
   readonly #warnings = new Set<string>()
   #excludedMs = 0
+  private readonly clock: Clock
+  private readonly settings: FailureSettings
 
-  constructor(
-    private readonly clock: Clock,
-    private readonly settings: FailureSettings,
-  ) {}
+  constructor(clock: Clock, settings: FailureSettings) {
+    this.clock = clock
+    this.settings = settings
+  }
 
   /** @throws the error, unless the subject may be retried */
   add(subject: string, error: unknown): void {

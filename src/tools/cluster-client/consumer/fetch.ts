@@ -1,17 +1,17 @@
 // The Fetch request of every reader.
 
-import type { RequestClient } from '../../../client/node-client.js'
-import { ZERO_UUID } from '../../../protocol/codec/field.js'
-import { ErrorCode, KafkaError } from '../../../protocol/errors.js'
-import { FetchRequest, FetchResponse } from '../../../protocol/schema/fetch.js'
+import type { RequestClient } from '../../../client/node-client.ts'
+import { ZERO_UUID } from '../../../protocol/codec/field.ts'
+import { ErrorCode, KafkaError } from '../../../protocol/errors.ts'
+import { FetchRequest, FetchResponse } from '../../../protocol/schema/fetch.ts'
 import {
   groupByTopic,
   partitionName,
   type TopicPartition,
-} from '../../../protocol/topic-partition.js'
-import { listed } from '../../../util/format.js'
-import { READ_COMMITTED, READ_UNCOMMITTED } from '../list-offsets.js'
-import { namedError } from '../response-errors.js'
+} from '../../../protocol/topic-partition.ts'
+import { listed } from '../../../util/format.ts'
+import { READ_COMMITTED, READ_UNCOMMITTED } from '../list-offsets.ts'
+import { namedError } from '../response-errors.ts'
 
 const VERSION_WITH_NAMES = 12
 /** Topic ids distinguish a recreated topic. */

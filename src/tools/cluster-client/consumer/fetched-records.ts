@@ -1,4 +1,4 @@
-import { ErrorCode, KafkaError } from '../../../protocol/errors.js'
+import { ErrorCode, KafkaError } from '../../../protocol/errors.ts'
 import {
   baseOffset,
   HEADER_SIZE,
@@ -13,12 +13,12 @@ import {
   recordsCount,
   type SkipRecord,
   shownRecords,
-} from '../../../protocol/records/index.js'
-import { nextMessage } from '../../../protocol/records/legacy/message.js'
-import { partitionName, type TopicPartition } from '../../../protocol/topic-partition.js'
-import { AbortedTransactions } from './aborted-transactions.js'
-import type { FetchedPartition, FetchPosition } from './fetch.js'
-import { isInRange, mayBeInRange, type TimeRange } from './time-range.js'
+} from '../../../protocol/records/index.ts'
+import { nextMessage } from '../../../protocol/records/legacy/message.ts'
+import { partitionName, type TopicPartition } from '../../../protocol/topic-partition.ts'
+import { AbortedTransactions } from './aborted-transactions.ts'
+import type { FetchedPartition, FetchPosition } from './fetch.ts'
+import { isInRange, mayBeInRange, type TimeRange } from './time-range.ts'
 
 const NO_BYTES = Buffer.alloc(0)
 
@@ -75,19 +75,31 @@ export class FetchedRecords {
   nextOffset: number
   /** The leader epoch of that batch, or -1. */
   leaderEpoch: number
+  private readonly position: FetchPosition
+  private readonly fetched: FetchedPartition
+  private readonly onDamage: OnDamage
+  private readonly endOffset
+  private readonly times: TimeRange | undefined
+  private readonly onOmitted: OnOmitted | undefined
 
   /**
    * @param endOffset the exclusive end of the iteration
    * @param times selects the records of the iteration by their timestamps
    */
   constructor(
-    private readonly position: FetchPosition,
-    private readonly fetched: FetchedPartition,
-    private readonly onDamage: OnDamage = failOnDamage,
-    private readonly endOffset = Number.POSITIVE_INFINITY,
-    private readonly times?: TimeRange,
-    private readonly onOmitted?: OnOmitted,
+    position: FetchPosition,
+    fetched: FetchedPartition,
+    onDamage: OnDamage = failOnDamage,
+    endOffset = Number.POSITIVE_INFINITY,
+    times?: TimeRange,
+    onOmitted?: OnOmitted,
   ) {
+    this.position = position
+    this.fetched = fetched
+    this.onDamage = onDamage
+    this.endOffset = endOffset
+    this.times = times
+    this.onOmitted = onOmitted
     this.nextOffset = position.offset
     this.leaderEpoch = position.lastEpoch ?? -1
   }

@@ -1,10 +1,10 @@
-import { ErrorCode, KafkaError } from '../../../protocol/errors.js'
-import { partitionName } from '../../../protocol/topic-partition.js'
-import { groupBy } from '../../../util/group-by.js'
-import type { ClusterClient } from '../cluster-client.js'
-import { EARLIEST, LATEST, offsetIn, offsetsByName, timestampQuery } from '../list-offsets.js'
-import { namedError } from '../response-errors.js'
-import type { ConsumerFailures } from './consumer-failures.js'
+import { ErrorCode, KafkaError } from '../../../protocol/errors.ts'
+import { partitionName } from '../../../protocol/topic-partition.ts'
+import { groupBy } from '../../../util/group-by.ts'
+import type { ClusterClient } from '../cluster-client.ts'
+import { EARLIEST, LATEST, offsetIn, offsetsByName, timestampQuery } from '../list-offsets.ts'
+import { namedError } from '../response-errors.ts'
+import type { ConsumerFailures } from './consumer-failures.ts'
 import {
   type FetchedPartition,
   type FetchPosition,
@@ -12,11 +12,11 @@ import {
   type Isolation,
   isolationLevelOf,
   truncationOffset,
-} from './fetch.js'
-import { FetchedRecords, type OnDamage, offsetsText } from './fetched-records.js'
-import type { PartitionPosition } from './partition-position.js'
-import type { PendingRequests } from './pending-requests.js'
-import type { Subscription } from './subscription.js'
+} from './fetch.ts'
+import { FetchedRecords, type OnDamage, offsetsText } from './fetched-records.ts'
+import type { PartitionPosition } from './partition-position.ts'
+import type { PendingRequests } from './pending-requests.ts'
+import type { Subscription } from './subscription.ts'
 
 const MAX_WAIT_MS = 500
 const SIZE_LIMITS = { maxBytes: 16 * 1024 * 1024, partitionMaxBytes: 1024 * 1024 }
@@ -53,14 +53,25 @@ export class Fetcher {
   needsMetadata = false
   #hadRecords = false
   readonly #deliveries = new Map<PartitionPosition, FetchedRecords>()
+  private readonly brokers: ClusterClient
+  private readonly subscription: Subscription
+  private readonly requests: PendingRequests
+  private readonly failures: ConsumerFailures
+  private readonly settings: FetcherSettings
 
   constructor(
-    private readonly brokers: ClusterClient,
-    private readonly subscription: Subscription,
-    private readonly requests: PendingRequests,
-    private readonly failures: ConsumerFailures,
-    private readonly settings: FetcherSettings,
-  ) {}
+    brokers: ClusterClient,
+    subscription: Subscription,
+    requests: PendingRequests,
+    failures: ConsumerFailures,
+    settings: FetcherSettings,
+  ) {
+    this.brokers = brokers
+    this.subscription = subscription
+    this.requests = requests
+    this.failures = failures
+    this.settings = settings
+  }
 
   /** @throws KafkaError if a partition has had no leader for too long */
   sendRequests(): void {

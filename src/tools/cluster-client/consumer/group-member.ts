@@ -1,29 +1,29 @@
-import { isRetriable } from '../../../client/retry.js'
-import type { Timer } from '../../../env/time/clock.js'
+import { isRetriable } from '../../../client/retry.ts'
+import type { Timer } from '../../../env/time/clock.ts'
 import {
   decodeAssignment,
   decodeSubscribedTopics,
   encodeVersioned,
-} from '../../../protocol/consumer-protocol.js'
-import { ErrorCode, KafkaError } from '../../../protocol/errors.js'
+} from '../../../protocol/consumer-protocol.ts'
+import { ErrorCode, KafkaError } from '../../../protocol/errors.ts'
 import {
   ConsumerProtocolAssignment,
   ConsumerProtocolSubscription,
-} from '../../../protocol/schema/consumer-protocol.js'
-import type { JoinGroupResponse } from '../../../protocol/schema/join-group.js'
+} from '../../../protocol/schema/consumer-protocol.ts'
+import type { JoinGroupResponse } from '../../../protocol/schema/join-group.ts'
 import {
   groupByTopic,
   partitionName,
   type TopicPartition,
-} from '../../../protocol/topic-partition.js'
-import type { Coordinators, RouteOptions } from '../brokers.js'
-import { ClassicMembership, type MembershipSettings } from '../classic-membership.js'
-import type { ClusterClient } from '../cluster-client.js'
-import { fetchOffsets, type PartitionOffset } from '../group-offsets.js'
-import { partitionsIn, requireKnown } from '../metadata.js'
-import { type ConsumerFailures, isTemporary } from './consumer-failures.js'
-import type { PartitionPosition } from './partition-position.js'
-import type { Subscription } from './subscription.js'
+} from '../../../protocol/topic-partition.ts'
+import type { Coordinators, RouteOptions } from '../brokers.ts'
+import { ClassicMembership, type MembershipSettings } from '../classic-membership.ts'
+import type { ClusterClient } from '../cluster-client.ts'
+import { fetchOffsets, type PartitionOffset } from '../group-offsets.ts'
+import { partitionsIn, requireKnown } from '../metadata.ts'
+import { type ConsumerFailures, isTemporary } from './consumer-failures.ts'
+import type { PartitionPosition } from './partition-position.ts'
+import type { Subscription } from './subscription.ts'
 
 /** The time in ms by which a JoinGroup request may outlast the rebalance timeout, as in Java. */
 const JOIN_MARGIN_MS = 5000
@@ -65,13 +65,21 @@ export class GroupMember {
   #joinedTopics = ''
   /** If this member is the leader, the topics that it assigned and their total partition count. */
   #assigned: { readonly topics: readonly string[]; readonly partitions: number } | undefined
+  private readonly brokers: ClusterClient
+  private readonly subscription: Subscription
+  private readonly failures: ConsumerFailures
+  private readonly settings: GroupSettings
 
   constructor(
-    private readonly brokers: ClusterClient,
-    private readonly subscription: Subscription,
-    private readonly failures: ConsumerFailures,
-    private readonly settings: GroupSettings,
+    brokers: ClusterClient,
+    subscription: Subscription,
+    failures: ConsumerFailures,
+    settings: GroupSettings,
   ) {
+    this.brokers = brokers
+    this.subscription = subscription
+    this.failures = failures
+    this.settings = settings
     const { sessionTimeoutMs, rebalanceTimeoutMs, heartbeatIntervalMs, commitIntervalMs } = settings
     const via = (options: RouteOptions): Coordinators => ({
       coordinator: (kind, key) => brokers.coordinator(kind, key, options),

@@ -1,8 +1,8 @@
 // Finds the latest record of each key, as a consumer of a compacted topic holds them.
 
-import { ErrorCode, KafkaError } from '../../../protocol/errors.js'
-import type { LogRecord } from '../../../protocol/records/index.js'
-import { counted } from '../../../util/format.js'
+import { ErrorCode, KafkaError } from '../../../protocol/errors.ts'
+import type { LogRecord } from '../../../protocol/records/index.ts'
+import { counted } from '../../../util/format.ts'
 
 const MAX_KEY_BYTES = 128 * 2 ** 20
 
@@ -27,13 +27,16 @@ export class LatestRecords {
   readonly #byKey = new Map<string, LatestRecord>()
   #keyBytes = 0
   #withoutKey = 0
+  private readonly topic: string
+  private readonly maxKeys: number
+  private readonly advice: string
 
   /** @param advice ends the error about too many keys */
-  constructor(
-    private readonly topic: string,
-    private readonly maxKeys: number,
-    private readonly advice: string,
-  ) {}
+  constructor(topic: string, maxKeys: number, advice: string) {
+    this.topic = topic
+    this.maxKeys = maxKeys
+    this.advice = advice
+  }
 
   /** Adds the next record. The caller reads one partition after another. @throws KafkaError beyond a limit */
   add(partition: number, { key, value, offset, timestamp }: LogRecord): void {

@@ -1,4 +1,4 @@
-import type { OnOmitted } from './fetched-records.js'
+import type { OnOmitted } from './fetched-records.ts'
 
 /** The late records that one read has omitted. */
 interface Count {
@@ -16,8 +16,11 @@ interface Count {
 export class OmittedRecords {
   /** Only those of the reads that have omitted a record. */
   readonly #counts = new Set<Count>()
+  private readonly untilMs: number
 
-  constructor(private readonly untilMs: number) {}
+  constructor(untilMs: number) {
+    this.untilMs = untilMs
+  }
 
   get count(): number {
     let total = 0

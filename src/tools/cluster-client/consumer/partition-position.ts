@@ -1,4 +1,4 @@
-import type { TopicPartition } from '../../../protocol/topic-partition.js'
+import type { TopicPartition } from '../../../protocol/topic-partition.ts'
 
 /** A consumer's position in a partition. */
 export class PartitionPosition implements TopicPartition {

@@ -1,29 +1,29 @@
 // The bounded reader of one partition.
 
-import { isRetriablePartitionError } from '../../../client/retry.js'
-import { WorkBudget } from '../../../env/time/scheduler.js'
-import { ErrorCode, KafkaError } from '../../../protocol/errors.js'
-import type { LogRecord, SkipRecord } from '../../../protocol/records/index.js'
-import { contentBytes } from '../../../protocol/records/record.js'
-import { partitionName } from '../../../protocol/topic-partition.js'
-import type { RouteOptions } from '../brokers.js'
-import { EARLIEST, listOffset } from '../list-offsets.js'
-import { namedError } from '../response-errors.js'
+import { isRetriablePartitionError } from '../../../client/retry.ts'
+import { WorkBudget } from '../../../env/time/scheduler.ts'
+import { ErrorCode, KafkaError } from '../../../protocol/errors.ts'
+import type { LogRecord, SkipRecord } from '../../../protocol/records/index.ts'
+import { contentBytes } from '../../../protocol/records/record.ts'
+import { partitionName } from '../../../protocol/topic-partition.ts'
+import type { RouteOptions } from '../brokers.ts'
+import { EARLIEST, listOffset } from '../list-offsets.ts'
+import { namedError } from '../response-errors.ts'
 import {
   type FetchedPartition,
   type FetchPosition,
   fetchPartitions,
   type Isolation,
   truncationOffset,
-} from './fetch.js'
+} from './fetch.ts'
 import {
   FetchedRecords,
   type OffsetRange,
   type OnDamage,
   type OnOmitted,
-} from './fetched-records.js'
-import { fetchShared, type Leaders } from './shared-fetch.js'
-import type { TimeRange } from './time-range.js'
+} from './fetched-records.ts'
+import { fetchShared, type Leaders } from './shared-fetch.ts'
+import type { TimeRange } from './time-range.ts'
 
 /** The fetch size starts small, because the caller may need only a few records, and then grows. */
 const FIRST_FETCH_BYTES = 64 * 1024
@@ -78,12 +78,14 @@ export class PartitionScan {
   lastEpoch = -1
   #fetchBytes = FIRST_FETCH_BYTES
   #isolation: Isolation
+  private readonly brokers: Leaders
+  readonly range: OffsetRange
+  private readonly options: ScanOptions
 
-  constructor(
-    private readonly brokers: Leaders,
-    readonly range: OffsetRange,
-    private readonly options: ScanOptions = {},
-  ) {
+  constructor(brokers: Leaders, range: OffsetRange, options: ScanOptions = {}) {
+    this.brokers = brokers
+    this.range = range
+    this.options = options
     this.offset = range.from
     this.#isolation = options.isolation ?? 'read_committed'
   }
@@ -189,15 +191,14 @@ export class PartitionScan {
 
 /** A log has lost records of the range that is being read. */
 export class TruncationError extends KafkaError {
+  readonly resumeOffset
+
   /** @param resumeOffset the first offset whose current record has not been read */
-  constructor(
-    range: OffsetRange,
-    truncatedTo: number,
-    readonly resumeOffset = truncatedTo,
-  ) {
+  constructor(range: OffsetRange, truncatedTo: number, resumeOffset = truncatedTo) {
     super(
       ErrorCode.OFFSET_OUT_OF_RANGE,
       `${partitionName(range)} was truncated to offset ${truncatedTo} during the read, as after an unclean leader election`,
     )
+    this.resumeOffset = resumeOffset
   }
 }

@@ -1,4 +1,4 @@
-import type { Clock } from '../../../env/time/clock.js'
+import type { Clock } from '../../../env/time/clock.ts'
 
 /**
  * Requests that run concurrently, so that a slow broker delays no other. Their results wait until
@@ -8,8 +8,11 @@ export class PendingRequests {
   /** In the order of sending. The handler of a result is undefined until it has arrived. */
   readonly #requests = new Map<string, (() => void) | undefined>()
   #wake = (): void => {}
+  private readonly clock: Clock
 
-  constructor(private readonly clock: Clock) {}
+  constructor(clock: Clock) {
+    this.clock = clock
+  }
 
   get hasResults(): boolean {
     return [...this.#requests.values()].some((handle) => handle !== undefined)

@@ -1,7 +1,7 @@
-import { ErrorCode } from '../../../protocol/errors.js'
-import type { FetchedPartition, FetchPosition, Isolation } from './fetch.js'
-import { FetchedRecords, type OffsetRange } from './fetched-records.js'
-import { firstBatchBytes, type Leaders, tryFetchShared } from './shared-fetch.js'
+import { ErrorCode } from '../../../protocol/errors.ts'
+import type { FetchedPartition, FetchPosition, Isolation } from './fetch.ts'
+import { FetchedRecords, type OffsetRange } from './fetched-records.ts'
+import { firstBatchBytes, type Leaders, tryFetchShared } from './shared-fetch.ts'
 
 /** The maximum number of ranges whose starts are fetched together, and the size of each start. */
 export const READ_AHEAD_RANGES = 256
@@ -18,13 +18,19 @@ export class ReadAhead {
   readonly #waiting: Map<string, OffsetRange>
   #takenOffsets = 0
   readonly #requested = new Map<string, Promise<FetchedPartition[]>>()
+  private readonly brokers: Leaders
+  private readonly topicId: string
+  private readonly isolation: Isolation
 
   constructor(
-    private readonly brokers: Leaders,
-    private readonly topicId: string,
-    private readonly isolation: Isolation,
+    brokers: Leaders,
+    topicId: string,
+    isolation: Isolation,
     ranges: readonly OffsetRange[],
   ) {
+    this.brokers = brokers
+    this.topicId = topicId
+    this.isolation = isolation
     // The first range may have all records that the caller needs.
     const later = ranges.filter(({ from, to }) => from < to).slice(1)
     this.#waiting = new Map(later.map((each) => [keyOf(each), each]))

@@ -1,17 +1,17 @@
 // Finds the first record of a time. ListOffsets alone cannot, because it also finds transaction markers, which have
 // the broker's time, and aborted records. Concurrent searches share their requests.
 
-import { isRetriablePartitionError } from '../../../client/retry.js'
-import { type Clock, pause } from '../../../env/time/clock.js'
-import { ErrorCode, KafkaError } from '../../../protocol/errors.js'
-import { partitionName } from '../../../protocol/topic-partition.js'
-import { listOffset, MAX_TIMESTAMP } from '../list-offsets.js'
-import { namedError } from '../response-errors.js'
-import type { Isolation } from './fetch.js'
-import { damageText, type OffsetRange, offsetsText } from './fetched-records.js'
-import { EMPTY_BACKOFF_MS, MAX_EMPTY_RESPONSES, PartitionScan } from './partition-scan.js'
-import type { Leaders } from './shared-fetch.js'
-import type { TimeRange } from './time-range.js'
+import { isRetriablePartitionError } from '../../../client/retry.ts'
+import { type Clock, pause } from '../../../env/time/clock.ts'
+import { ErrorCode, KafkaError } from '../../../protocol/errors.ts'
+import { partitionName } from '../../../protocol/topic-partition.ts'
+import { listOffset, MAX_TIMESTAMP } from '../list-offsets.ts'
+import { namedError } from '../response-errors.ts'
+import type { Isolation } from './fetch.ts'
+import { damageText, type OffsetRange, offsetsText } from './fetched-records.ts'
+import { EMPTY_BACKOFF_MS, MAX_EMPTY_RESPONSES, PartitionScan } from './partition-scan.ts'
+import type { Leaders } from './shared-fetch.ts'
+import type { TimeRange } from './time-range.ts'
 
 /** The errors of records that cannot be read, although their offsets are available. */
 const UNREADABLE: ReadonlySet<number> = new Set([

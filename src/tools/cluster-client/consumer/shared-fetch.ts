@@ -1,10 +1,10 @@
 // Fetches from one partition, in a request that it shares with the concurrent fetches from the same leader.
 
-import { isRetriablePartitionError } from '../../../client/retry.js'
-import { ErrorCode } from '../../../protocol/errors.js'
-import { LOG_OVERHEAD } from '../../../protocol/records/index.js'
-import type { Brokers, PartitionQuery, RouteOptions } from '../brokers.js'
-import { queryPartition } from '../partition-query.js'
+import { isRetriablePartitionError } from '../../../client/retry.ts'
+import { ErrorCode } from '../../../protocol/errors.ts'
+import { LOG_OVERHEAD } from '../../../protocol/records/index.ts'
+import type { Brokers, PartitionQuery, RouteOptions } from '../brokers.ts'
+import { queryPartition } from '../partition-query.ts'
 import {
   type FetchedPartition,
   type FetchLimits,
@@ -12,7 +12,7 @@ import {
   fetchOnce,
   fetchPartitions,
   type Isolation,
-} from './fetch.js'
+} from './fetch.ts'
 
 const MAX_RESPONSE_BYTES = 16 * 1024 * 1024
 

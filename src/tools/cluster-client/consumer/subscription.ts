@@ -1,7 +1,7 @@
-import { ErrorCode, type KafkaError } from '../../../protocol/errors.js'
-import { partitionName, type TopicPartition } from '../../../protocol/topic-partition.js'
-import type { ClusterClient } from '../cluster-client.js'
-import { EARLIEST } from '../list-offsets.js'
+import { ErrorCode, type KafkaError } from '../../../protocol/errors.ts'
+import { partitionName, type TopicPartition } from '../../../protocol/topic-partition.ts'
+import type { ClusterClient } from '../cluster-client.ts'
+import { EARLIEST } from '../list-offsets.ts'
 import {
   isOtherTopicId,
   type LedPartition,
@@ -9,8 +9,8 @@ import {
   partitionsIn,
   type TopicMetadata,
   topicError,
-} from '../metadata.js'
-import { PartitionPosition } from './partition-position.js'
+} from '../metadata.ts'
+import { PartitionPosition } from './partition-position.ts'
 
 /** Topics of which some can fail, while the consumer continues with the others. */
 export interface TopicList {
@@ -58,11 +58,13 @@ export class Subscription {
   readonly #formerIds = new Set<string>()
   /** The topics that existed when the consumer started. */
   #initialNames: ReadonlySet<string> = new Set()
+  private readonly settings: SubscriptionSettings
+  private readonly hasGroup: boolean
 
-  constructor(
-    private readonly settings: SubscriptionSettings,
-    private readonly hasGroup: boolean,
-  ) {}
+  constructor(settings: SubscriptionSettings, hasGroup: boolean) {
+    this.settings = settings
+    this.hasGroup = hasGroup
+  }
 
   /** The number of times that a topic has been recreated. */
   get recreations(): number {

@@ -1,6 +1,6 @@
 // The rules by which every reader selects records by their timestamps.
 
-import { maxTimestamp, TimestampType, timestampType } from '../../../protocol/records/index.js'
+import { maxTimestamp, TimestampType, timestampType } from '../../../protocol/records/index.ts'
 
 /**
  * Times in ms since the Unix epoch. A read starts at the first record at or after `fromMs`. With `untilMs`, which

@@ -1,13 +1,13 @@
-import { pause } from '../../../env/time/clock.js'
-import { ErrorCode, KafkaError } from '../../../protocol/errors.js'
-import type { ClusterClient } from '../cluster-client.js'
-import type { TopicMetadata } from '../metadata.js'
-import { ConsumerFailures, type FailureSettings, isTemporary } from './consumer-failures.js'
-import { type Delivery, Fetcher, type FetcherSettings, RETRY_BACKOFF_MS } from './fetcher.js'
-import { GroupMember, type GroupSettings, requiresRejoin } from './group-member.js'
-import type { PartitionPosition } from './partition-position.js'
-import { PendingRequests } from './pending-requests.js'
-import { Subscription, type SubscriptionSettings } from './subscription.js'
+import { pause } from '../../../env/time/clock.ts'
+import { ErrorCode, KafkaError } from '../../../protocol/errors.ts'
+import type { ClusterClient } from '../cluster-client.ts'
+import type { TopicMetadata } from '../metadata.ts'
+import { ConsumerFailures, type FailureSettings, isTemporary } from './consumer-failures.ts'
+import { type Delivery, Fetcher, type FetcherSettings, RETRY_BACKOFF_MS } from './fetcher.ts'
+import { GroupMember, type GroupSettings, requiresRejoin } from './group-member.ts'
+import type { PartitionPosition } from './partition-position.ts'
+import { PendingRequests } from './pending-requests.ts'
+import { Subscription, type SubscriptionSettings } from './subscription.ts'
 
 export interface ConsumerSettings extends SubscriptionSettings, FetcherSettings, FailureSettings {
   readonly group?: GroupSettings | undefined
@@ -29,11 +29,12 @@ export class TopicConsumer {
   #metadataMs = 0
   #isClosed = false
   #lastPollMs: number | undefined
+  private readonly brokers: ClusterClient
+  private readonly settings: ConsumerSettings
 
-  constructor(
-    private readonly brokers: ClusterClient,
-    private readonly settings: ConsumerSettings,
-  ) {
+  constructor(brokers: ClusterClient, settings: ConsumerSettings) {
+    this.brokers = brokers
+    this.settings = settings
     const { group } = settings
     this.#subscription = new Subscription(settings, group !== undefined)
     this.#requests = new PendingRequests(brokers.clock)

@@ -1,9 +1,9 @@
-import { isRetriablePartitionError } from '../../../client/retry.js'
-import { pause as sleep } from '../../../env/time/clock.js'
-import { baseOffset, HEADER_SIZE } from '../../../protocol/records/index.js'
-import { partitionName } from '../../../protocol/topic-partition.js'
-import { counted } from '../../../util/format.js'
-import type { ClusterClient } from '../cluster-client.js'
+import { isRetriablePartitionError } from '../../../client/retry.ts'
+import { pause as sleep } from '../../../env/time/clock.ts'
+import { baseOffset, HEADER_SIZE } from '../../../protocol/records/index.ts'
+import { partitionName } from '../../../protocol/topic-partition.ts'
+import { counted } from '../../../util/format.ts'
+import type { ClusterClient } from '../cluster-client.ts'
 import {
   LATEST,
   type OffsetQuery,
@@ -11,12 +11,12 @@ import {
   offsetIn,
   queryLeaders,
   timestampQuery,
-} from '../list-offsets.js'
-import { type LedPartition, noLeaderError, partitionsIn, type TopicMetadata } from '../metadata.js'
-import { fetchPartition, type Isolation, isolationLevelOf } from './fetch.js'
-import { type OffsetRange, type OnDamage, offsetsText } from './fetched-records.js'
-import type { OffsetLists } from './latest-records.js'
-import { OmittedRecords } from './omitted-records.js'
+} from '../list-offsets.ts'
+import { type LedPartition, noLeaderError, partitionsIn, type TopicMetadata } from '../metadata.ts'
+import { fetchPartition, type Isolation, isolationLevelOf } from './fetch.ts'
+import { type OffsetRange, type OnDamage, offsetsText } from './fetched-records.ts'
+import type { OffsetLists } from './latest-records.ts'
+import { OmittedRecords } from './omitted-records.ts'
 import {
   EMPTY_BACKOFF_MS,
   MAX_EMPTY_RESPONSES,
@@ -25,9 +25,9 @@ import {
   type ScanOptions,
   TruncationError,
   type Visit,
-} from './partition-scan.js'
-import { ReadAhead } from './read-ahead.js'
-import { type TimeRange, testedRange } from './time-range.js'
+} from './partition-scan.ts'
+import { ReadAhead } from './read-ahead.ts'
+import { type TimeRange, testedRange } from './time-range.ts'
 
 export const deletionWarning = (range: OffsetRange): string =>
   `skipped ${offsetsText(range)}, which have been deleted`
@@ -65,12 +65,16 @@ export class TopicReader {
   #leaders: readonly LedPartition[] | undefined
   #readAhead: ReadAhead | undefined
   #selected: OffsetLists | undefined
+  readonly brokers: ClusterClient
+  readonly options: TopicReaderOptions
 
   private constructor(
-    readonly brokers: ClusterClient,
-    readonly options: TopicReaderOptions,
+    brokers: ClusterClient,
+    options: TopicReaderOptions,
     metadata: TopicMetadata,
   ) {
+    this.brokers = brokers
+    this.options = options
     this.topicId = metadata.topicId
     this.partitionCount = metadata.partitions.length
     this.#leaders = partitionsIn([metadata]).filter(

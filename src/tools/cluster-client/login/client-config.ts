@@ -1,8 +1,8 @@
-import type { ClientSecurity } from '../../../client/authentication.js'
-import { securityConfigs } from '../../../metadata/config/broker/security.js'
-import { Config } from '../../../metadata/config/config.js'
-import { ConfigException } from '../../../metadata/config/config-exception.js'
-import { type ClientEnvironment, configuredLogin } from './configured-login.js'
+import type { ClientSecurity } from '../../../client/authentication.ts'
+import { securityConfigs } from '../../../metadata/config/broker/security.ts'
+import { Config } from '../../../metadata/config/config.ts'
+import { ConfigException } from '../../../metadata/config/config-exception.ts'
+import { type ClientEnvironment, configuredLogin } from './configured-login.ts'
 
 const PROTOCOLS = ['PLAINTEXT', 'SSL', 'SASL_PLAINTEXT', 'SASL_SSL']
 
@@ -30,8 +30,8 @@ export async function clientSecurity(
 
 /** Imports the keystore readers lazily, because only TLS clients need them. */
 async function clientTls(properties: ReadonlyMap<string, string>): Promise<ClientSecurity['tls']> {
-  const { configuredStores } = await import('../../../security/tls/configured-stores.js')
-  const { secureContext } = await import('../../../security/tls/secure-context.js')
+  const { configuredStores } = await import('../../../security/tls/configured-stores.ts')
+  const { secureContext } = await import('../../../security/tls/secure-context.ts')
   const settings = new Config(securityConfigs, properties)
   const context = secureContext(settings, configuredStores(settings), {
     isClient: true,

@@ -1,15 +1,15 @@
 // Selects the login that a client's properties describe.
 
-import type { ClientLogin } from '../../../client/authentication.js'
-import type { Random } from '../../../env/random.js'
-import type { Clock } from '../../../env/time/clock.js'
-import { securityConfigs } from '../../../metadata/config/broker/security.js'
-import { Config } from '../../../metadata/config/config.js'
-import { ConfigException } from '../../../metadata/config/config-exception.js'
-import { clientLogin } from '../../../security/sasl/client-login.js'
-import { isDefaultClass } from '../../../security/sasl/default-classes.js'
-import { type JaasOptions, parseJaasConfig } from '../../../security/sasl/jaas-config.js'
-import type { Variables } from './iam-login.js'
+import type { ClientLogin } from '../../../client/authentication.ts'
+import type { Random } from '../../../env/random.ts'
+import type { Clock } from '../../../env/time/clock.ts'
+import { securityConfigs } from '../../../metadata/config/broker/security.ts'
+import { Config } from '../../../metadata/config/config.ts'
+import { ConfigException } from '../../../metadata/config/config-exception.ts'
+import { clientLogin } from '../../../security/sasl/client-login.ts'
+import { isDefaultClass } from '../../../security/sasl/default-classes.ts'
+import { type JaasOptions, parseJaasConfig } from '../../../security/sasl/jaas-config.ts'
+import type { Variables } from './iam-login.ts'
 
 type Properties = ReadonlyMap<string, string>
 
@@ -74,7 +74,7 @@ export async function configuredLogin(
   const options = { mechanism, clock, random }
   const handler = mechanism === 'OAUTHBEARER' ? (properties.get(LOGIN_HANDLER)?.trim() ?? '') : ''
   if (mechanism === 'AWS_MSK_IAM' || handler === IAM_OAUTH_HANDLER) {
-    const { iamLogin } = await import('./iam-login.js')
+    const { iamLogin } = await import('./iam-login.ts')
     return iamLogin({ ...options, jaas: module.options, variables })
   }
   const isIssued =
@@ -113,7 +113,7 @@ async function issuedToken(
   options: JaasOptions,
   clock: Clock,
 ): Promise<() => Promise<string>> {
-  const { tokenRetriever } = await import('../../../security/sasl/oauth/token-retriever.js')
+  const { tokenRetriever } = await import('../../../security/sasl/oauth/token-retriever.ts')
   const retrieve = tokenRetriever(new Config(securityConfigs, properties), options)
   let latest: { readonly token: Promise<string>; readonly atMs: number } | undefined
   return () => {

@@ -1,12 +1,12 @@
 // The client side of an Amazon MSK IAM login, with the credentials in AWS's environment variables.
 
-import type { ClientLogin } from '../../../client/authentication.js'
-import type { Clock } from '../../../env/time/clock.js'
-import { ConfigException } from '../../../metadata/config/config-exception.js'
-import { type ClientLoginOptions, clientLogin } from '../../../security/sasl/client-login.js'
-import { PAYLOAD_VERSION, type SignedRequest } from '../../../security/sasl/iam/signed-request.js'
-import { FIXED_PARAMETERS, signatureOf, uriEncode } from '../../../security/sasl/iam/verify.js'
-import type { JaasOptions } from '../../../security/sasl/jaas-config.js'
+import type { ClientLogin } from '../../../client/authentication.ts'
+import type { Clock } from '../../../env/time/clock.ts'
+import { ConfigException } from '../../../metadata/config/config-exception.ts'
+import { type ClientLoginOptions, clientLogin } from '../../../security/sasl/client-login.ts'
+import { PAYLOAD_VERSION, type SignedRequest } from '../../../security/sasl/iam/signed-request.ts'
+import { FIXED_PARAMETERS, signatureOf, uriEncode } from '../../../security/sasl/iam/verify.ts'
+import type { JaasOptions } from '../../../security/sasl/jaas-config.ts'
 
 export type Variables = Readonly<Record<string, string | undefined>>
 

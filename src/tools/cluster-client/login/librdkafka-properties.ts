@@ -1,11 +1,11 @@
 // Reads the properties file of a librdkafka client, such as kcat, under the names of the Java client.
 
-import { readNamedFile } from '../../../env/disk/host-files.js'
-import { ConfigException } from '../../../metadata/config/config-exception.js'
-import { jaasText } from '../../../protocol/java/jaas-text.js'
-import { LOGIN_MODULES } from '../../../security/sasl/jaas-config.js'
-import { isScram } from '../../../security/sasl/scram/mechanism.js'
-import { textOrLatin1 } from '../../../util/text.js'
+import { readNamedFile } from '../../../env/disk/host-files.ts'
+import { ConfigException } from '../../../metadata/config/config-exception.ts'
+import { jaasText } from '../../../protocol/java/jaas-text.ts'
+import { LOGIN_MODULES } from '../../../security/sasl/jaas-config.ts'
+import { isScram } from '../../../security/sasl/scram/mechanism.ts'
+import { textOrLatin1 } from '../../../util/text.ts'
 
 const JAVA_NAMES: Readonly<Record<string, string>> = {
   'metadata.broker.list': 'bootstrap.servers',

@@ -1,23 +1,23 @@
-import type { Capture } from '../../capture/capture.js'
-import type { CaptureGap, Evictions, Exchange } from '../../capture/exchange.js'
-import { exchangeMatcher, FilterError } from '../../capture/filter.js'
-import { OpenedFiles } from '../../capture/opened-files.js'
-import { pcapngOf } from '../../capture/pcap/write.js'
-import { frameOf, requestInput } from '../../capture/request-input.js'
-import { search } from '../../capture/search.js'
-import { sendAndCapture } from '../../capture/sender.js'
-import { TopicNames } from '../../capture/topic-names.js'
+import type { Capture } from '../../capture/capture.ts'
+import type { CaptureGap, Evictions, Exchange } from '../../capture/exchange.ts'
+import { exchangeMatcher, FilterError } from '../../capture/filter.ts'
+import { OpenedFiles } from '../../capture/opened-files.ts'
+import { pcapngOf } from '../../capture/pcap/write.ts'
+import { frameOf, requestInput } from '../../capture/request-input.ts'
+import { search } from '../../capture/search.ts'
+import { sendAndCapture } from '../../capture/sender.ts'
+import { TopicNames } from '../../capture/topic-names.ts'
 import {
   detailOf,
   type ExchangeDetail,
   type ExchangeSummary,
   summaryOf,
-} from '../../capture/views.js'
-import type { ProblemMonitor } from '../../diagnostics/diagnosis/report/monitor.js'
-import { badRequest, notFound } from '../../http/http-error.js'
-import { type Route, route } from '../../http/route.js'
-import { flag, integer, type Of, object, text } from '../../http/schema.js'
-import type { ConsoleContext } from '../context.js'
+} from '../../capture/views.ts'
+import type { ProblemMonitor } from '../../diagnostics/diagnosis/report/monitor.ts'
+import { badRequest, notFound } from '../../http/http-error.ts'
+import { type Route, route } from '../../http/route.ts'
+import { flag, integer, type Of, object, text } from '../../http/schema.ts'
+import type { ConsoleContext } from '../context.ts'
 
 /** A page of captured exchanges, or the changes since a revision. */
 export interface ExchangeList {

@@ -1,17 +1,17 @@
-import { groupBy } from '../../../util/group-by.js'
-import type { CaptureGap, Exchange } from '../../capture/exchange.js'
-import type { Background } from '../../capture/explain/story/sentence.js'
+import { groupBy } from '../../../util/group-by.ts'
+import type { CaptureGap, Exchange } from '../../capture/exchange.ts'
+import type { Background } from '../../capture/explain/story/sentence.ts'
 import {
   clientNameOf,
   describeExchange,
   type ExchangeDescription,
-} from '../../capture/explain/story/story.js'
-import { attribute, possibleSenders, rivalsOf } from '../../diagnostics/attribution.js'
-import type { ActivityLine } from '../../diagnostics/diagnosis/activity/model.js'
+} from '../../capture/explain/story/story.ts'
+import { attribute, possibleSenders, rivalsOf } from '../../diagnostics/attribution.ts'
+import type { ActivityLine } from '../../diagnostics/diagnosis/activity/model.ts'
 import {
   type ClusterState,
   diagnoseIdleConsumer,
-} from '../../diagnostics/diagnosis/checks/idle-consumer.js'
+} from '../../diagnostics/diagnosis/checks/idle-consumer.ts'
 import {
   fetchPositions,
   isCommittedOnly,
@@ -20,26 +20,26 @@ import {
   RECENT_MS,
   type RecentClient,
   recentClients,
-} from '../../diagnostics/diagnosis/checks/recent-clients.js'
-import type { Evidence } from '../../diagnostics/diagnosis/evidence/evidence.js'
-import type { GroupDetail } from '../../diagnostics/diagnosis/evidence/group-detail.js'
-import { assignedMembers } from '../../diagnostics/diagnosis/evidence/group-traffic.js'
+} from '../../diagnostics/diagnosis/checks/recent-clients.ts'
+import type { Evidence } from '../../diagnostics/diagnosis/evidence/evidence.ts'
+import type { GroupDetail } from '../../diagnostics/diagnosis/evidence/group-detail.ts'
+import { assignedMembers } from '../../diagnostics/diagnosis/evidence/group-traffic.ts'
 import {
   endOf,
   type HistoryView,
   isOpen,
-} from '../../diagnostics/diagnosis/evidence/history-view.js'
-import { AbortedPartitions } from '../../diagnostics/diagnosis/evidence/topic-state.js'
+} from '../../diagnostics/diagnosis/evidence/history-view.ts'
+import { AbortedPartitions } from '../../diagnostics/diagnosis/evidence/topic-state.ts'
 import {
   type TransactionsOverview,
   transactionsOverview,
-} from '../../diagnostics/diagnosis/evidence/transactions.js'
-import { type Diagnosis, findingsOf } from '../../diagnostics/diagnosis/report/diagnose.js'
-import { isProblem } from '../../diagnostics/diagnosis/report/problems.js'
-import { bySeverity, type Finding } from '../../diagnostics/diagnosis/rules/finding.js'
-import { type ClientColumns, columnsOf, DATA_APIS } from './columns.js'
-import { type ClientInstance, instancesOf, STANDALONE, UNATTRIBUTED } from './instances.js'
-import { isWithoutGroup, sentencesFor } from './sentences.js'
+} from '../../diagnostics/diagnosis/evidence/transactions.ts'
+import { type Diagnosis, findingsOf } from '../../diagnostics/diagnosis/report/diagnose.ts'
+import { isProblem } from '../../diagnostics/diagnosis/report/problems.ts'
+import { bySeverity, type Finding } from '../../diagnostics/diagnosis/rules/finding.ts'
+import { type ClientColumns, columnsOf, DATA_APIS } from './columns.ts'
+import { type ClientInstance, instancesOf, STANDALONE, UNATTRIBUTED } from './instances.ts'
+import { isWithoutGroup, sentencesFor } from './sentences.ts'
 
 /** Maximum number of clients listed. Those with failed requests have priority. */
 const MAX_CLIENTS = 200

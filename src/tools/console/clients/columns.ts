@@ -1,10 +1,10 @@
-import { apiName } from '../../../protocol/api-keys.js'
-import { isAdminApi } from '../../diagnostics/diagnosis/checks/error-rules.js'
-import type { Evidence } from '../../diagnostics/diagnosis/evidence/evidence.js'
-import type { GroupDetail } from '../../diagnostics/diagnosis/evidence/group-detail.js'
-import { totalLag } from '../../diagnostics/diagnosis/evidence/group-lag.js'
-import { isOpen } from '../../diagnostics/diagnosis/evidence/history-view.js'
-import type { ClientInstance } from './instances.js'
+import { apiName } from '../../../protocol/api-keys.ts'
+import { isAdminApi } from '../../diagnostics/diagnosis/checks/error-rules.ts'
+import type { Evidence } from '../../diagnostics/diagnosis/evidence/evidence.ts'
+import type { GroupDetail } from '../../diagnostics/diagnosis/evidence/group-detail.ts'
+import { totalLag } from '../../diagnostics/diagnosis/evidence/group-lag.ts'
+import { isOpen } from '../../diagnostics/diagnosis/evidence/history-view.ts'
+import type { ClientInstance } from './instances.ts'
 
 export const DATA_APIS: ReadonlySet<string> = new Set(['Fetch', 'Produce', 'ShareFetch'])
 

@@ -1,13 +1,13 @@
 // Separates the consumers and producers that share a client id.
 
-import { listed } from '../../../util/format.js'
-import { groupBy } from '../../../util/group-by.js'
-import type { Exchange } from '../../capture/exchange.js'
-import { type AssignedMember, attribute, MEMBERSHIP_APIS } from '../../diagnostics/attribution.js'
-import type { RecentClient } from '../../diagnostics/diagnosis/checks/recent-clients.js'
-import { isDefaultClientId } from '../../diagnostics/diagnosis/checks/recent-clients.js'
-import { memberIdOf } from '../../diagnostics/diagnosis/evidence/group-exchanges.js'
-import type { CapturedReader } from '../../diagnostics/diagnosis/evidence/group-traffic.js'
+import { listed } from '../../../util/format.ts'
+import { groupBy } from '../../../util/group-by.ts'
+import type { Exchange } from '../../capture/exchange.ts'
+import { type AssignedMember, attribute, MEMBERSHIP_APIS } from '../../diagnostics/attribution.ts'
+import type { RecentClient } from '../../diagnostics/diagnosis/checks/recent-clients.ts'
+import { isDefaultClientId } from '../../diagnostics/diagnosis/checks/recent-clients.ts'
+import { memberIdOf } from '../../diagnostics/diagnosis/evidence/group-exchanges.ts'
+import type { CapturedReader } from '../../diagnostics/diagnosis/evidence/group-traffic.ts'
 
 export const UNATTRIBUTED = 'other connections'
 export const STANDALONE = 'without a group'

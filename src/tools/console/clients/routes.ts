@@ -1,12 +1,12 @@
-import { isQuorumLost } from '../../admin/quorum.js'
-import { TopicNames } from '../../capture/topic-names.js'
-import type { Diagnosis } from '../../diagnostics/diagnosis/report/diagnose.js'
-import type { ProblemMonitor } from '../../diagnostics/diagnosis/report/monitor.js'
-import { notFound } from '../../http/http-error.js'
-import { type Route, route } from '../../http/route.js'
-import { text } from '../../http/schema.js'
-import type { ConsoleContext } from '../context.js'
-import { type ClientsInput, ClientsView } from './clients.js'
+import { isQuorumLost } from '../../admin/quorum.ts'
+import { TopicNames } from '../../capture/topic-names.ts'
+import type { Diagnosis } from '../../diagnostics/diagnosis/report/diagnose.ts'
+import type { ProblemMonitor } from '../../diagnostics/diagnosis/report/monitor.ts'
+import { notFound } from '../../http/http-error.ts'
+import { type Route, route } from '../../http/route.ts'
+import { text } from '../../http/schema.ts'
+import type { ConsoleContext } from '../context.ts'
+import { type ClientsInput, ClientsView } from './clients.ts'
 
 export interface BrokerDiagnosis extends Diagnosis {
   /** The advertised addresses of the first listener. */

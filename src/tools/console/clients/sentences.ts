@@ -1,10 +1,10 @@
-import { groupBy } from '../../../util/group-by.js'
+import { groupBy } from '../../../util/group-by.ts'
 import {
   type ActivityLine,
   type ClientActivity,
   mergeActivity,
-} from '../../diagnostics/diagnosis/activity/model.js'
-import { type ClientInstance, STANDALONE, UNATTRIBUTED } from './instances.js'
+} from '../../diagnostics/diagnosis/activity/model.ts'
+import { type ClientInstance, STANDALONE, UNATTRIBUTED } from './instances.ts'
 
 export interface Sentences {
   readonly byRow: ReadonlyMap<ClientInstance, readonly ActivityLine[]>

@@ -1,10 +1,10 @@
-import type { DegradedLink } from '../../embedded/cluster/cluster-network.js'
-import type { ClusterParts } from '../../embedded/cluster/cluster-parts.js'
-import { FIRST_CONTROLLER, machineOf } from '../../embedded/cluster/cluster-settings.js'
-import { concernsBroker } from '../../embedded/faults/fault-registry.js'
-import type { FaultKind } from '../../embedded/faults/fault-spec.js'
-import type { Fault } from '../../embedded/faults/faults.js'
-import type { LocalCluster } from '../diagram/local-cluster.js'
+import type { DegradedLink } from '../../embedded/cluster/cluster-network.ts'
+import type { ClusterParts } from '../../embedded/cluster/cluster-parts.ts'
+import { FIRST_CONTROLLER, machineOf } from '../../embedded/cluster/cluster-settings.ts'
+import { concernsBroker } from '../../embedded/faults/fault-registry.ts'
+import type { FaultKind } from '../../embedded/faults/fault-spec.ts'
+import type { Fault } from '../../embedded/faults/faults.ts'
+import type { LocalCluster } from '../diagram/local-cluster.ts'
 
 /** An active fault of a node or of the network. */
 export interface ClusterFault {

@@ -3,7 +3,7 @@ import {
   type MetadataRecord,
   type RecordType,
   schemasByType,
-} from '../../../metadata/record.js'
+} from '../../../metadata/record.ts'
 import {
   baseOffset,
   batchesOf,
@@ -13,14 +13,14 @@ import {
   nextOffset,
   partitionLeaderEpoch,
   recordsOf,
-} from '../../../protocol/records/index.js'
-import { type Log, readIfRetained } from '../../../storage/log/log.js'
-import { sanitizeMessage } from '../../diagnostics/journal-message.js'
+} from '../../../protocol/records/index.ts'
+import { type Log, readIfRetained } from '../../../storage/log/log.ts'
+import { sanitizeMessage } from '../../diagnostics/journal-message.ts'
 import {
   describeControlRecord,
   type RecordContext,
   recordDescriptions,
-} from './record-descriptions.js'
+} from './record-descriptions.ts'
 
 /** A record of `__cluster_metadata`. */
 export interface MetadataEntry {

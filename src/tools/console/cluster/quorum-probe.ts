@@ -1,7 +1,7 @@
-import type { RequestClient } from '../../../client/node-client.js'
-import type { Clock } from '../../../env/time/clock.js'
-import { ifSupported } from '../../admin/if-supported.js'
-import { type QuorumView, quorumView } from './quorum.js'
+import type { RequestClient } from '../../../client/node-client.ts'
+import type { Clock } from '../../../env/time/clock.ts'
+import { ifSupported } from '../../admin/if-supported.ts'
+import { type QuorumView, quorumView } from './quorum.ts'
 
 const QUORUM_TIMEOUT_MS = 2000
 
@@ -18,9 +18,12 @@ export interface QuorumStatus {
  */
 export class QuorumProbe {
   readonly #inFlight = new WeakMap<RequestClient, Promise<QuorumStatus>>()
+  private readonly clock: Clock
 
   /** @param clock the pacing clock */
-  constructor(private readonly clock: Clock) {}
+  constructor(clock: Clock) {
+    this.clock = clock
+  }
 
   status(client: RequestClient): Promise<QuorumStatus> {
     const status = this.#inFlight.get(client) ?? this.#request(client)

@@ -1,6 +1,6 @@
-import { addressText } from '../../../env/net/address-text.js'
-import { describeQuorum } from '../../admin/quorum.js'
-import type { Brokers } from '../../cluster-client/brokers.js'
+import { addressText } from '../../../env/net/address-text.ts'
+import { describeQuorum } from '../../admin/quorum.ts'
+import type { Brokers } from '../../cluster-client/brokers.ts'
 
 export interface QuorumReplica {
   readonly nodeId: number

@@ -1,15 +1,15 @@
-import type { RecordData, RecordType } from '../../../metadata/record.js'
-import { decode, type Message } from '../../../protocol/codec/index.js'
-import { ControlRecordType } from '../../../protocol/records/index.js'
+import type { RecordData, RecordType } from '../../../metadata/record.ts'
+import { decode, type Message } from '../../../protocol/codec/index.ts'
+import { ControlRecordType } from '../../../protocol/records/index.ts'
 import {
   KRaftVersionRecord,
   LeaderChangeMessage,
   SnapshotFooterRecord,
   SnapshotHeaderRecord,
   VotersRecord,
-} from '../../../protocol/schema/control-records.js'
-import { aclName } from '../../../security/acl/acl-codes.js'
-import { plural } from '../../../util/format.js'
+} from '../../../protocol/schema/control-records.ts'
+import { aclName } from '../../../security/acl/acl-codes.ts'
+import { plural } from '../../../util/format.ts'
 
 /** Context from other records that the descriptions need. */
 export interface RecordContext {

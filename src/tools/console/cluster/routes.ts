@@ -1,13 +1,13 @@
-import { systemClock } from '../../../env/time/clock.js'
-import { badRequest, notFound } from '../../http/http-error.js'
-import { toJsonValue } from '../../http/json.js'
-import { type Route, route } from '../../http/route.js'
-import { flag, integer, text } from '../../http/schema.js'
-import type { ConsoleContext } from '../context.js'
-import { ReassignmentProbe } from '../reassignment-probe.js'
-import { MetadataLog } from './metadata-log.js'
-import { brokerSettings, type ClusterOverview, clusterOverview } from './overview.js'
-import { QuorumProbe, type QuorumStatus } from './quorum-probe.js'
+import { systemClock } from '../../../env/time/clock.ts'
+import { badRequest, notFound } from '../../http/http-error.ts'
+import { toJsonValue } from '../../http/json.ts'
+import { type Route, route } from '../../http/route.ts'
+import { flag, integer, text } from '../../http/schema.ts'
+import type { ConsoleContext } from '../context.ts'
+import { ReassignmentProbe } from '../reassignment-probe.ts'
+import { MetadataLog } from './metadata-log.ts'
+import { brokerSettings, type ClusterOverview, clusterOverview } from './overview.ts'
+import { QuorumProbe, type QuorumStatus } from './quorum-probe.ts'
 
 export interface ClusterState extends ClusterOverview, QuorumStatus {
   readonly hasMetadataLog: boolean

@@ -1,5 +1,5 @@
-import { partitionName } from '../../../protocol/topic-partition.js'
-import { listed } from '../../../util/format.js'
+import { partitionName } from '../../../protocol/topic-partition.ts'
+import { listed } from '../../../util/format.ts'
 import {
   anchorOf,
   compactedOffsets,
@@ -9,8 +9,8 @@ import {
   type DiagramPartition,
   describeLostQuorum,
   leaderOf,
-} from './model.js'
-import { RecentMap } from './recent-map.js'
+} from './model.ts'
+import { RecentMap } from './recent-map.ts'
 
 const MAX_EVENTS = 200
 const MAX_LISTED = 40
@@ -38,8 +38,11 @@ export class EventLog {
   readonly #drawnWith = new RecentMap<string, readonly string[]>(MAX_SUBJECTS)
   #lastId = 0
   #hasMajority = true
+  private readonly nowMs: () => number
 
-  constructor(private readonly nowMs: () => number) {}
+  constructor(nowMs: () => number) {
+    this.nowMs = nowMs
+  }
 
   add(changes: Iterable<Change>, scope: Scope = {}): void {
     for (const [tone, text, series] of changes) {

@@ -1,17 +1,17 @@
-import { OFFSETS_TOPIC } from '../../../coordinator/group/offsets-topic.js'
-import { partitionForKey } from '../../../coordinator/partition-for-key.js'
-import { METADATA_TOPIC, METADATA_TOPIC_ID } from '../../../protocol/metadata-topic.js'
-import { lagsAt, type Position } from '../../admin/inspect/lag.js'
-import { FetchSessions } from '../../capture/explain/story/fetch-sessions.js'
-import type { Background } from '../../capture/explain/story/sentence.js'
-import type { ConsoleContext } from '../context.js'
-import { describeLocalGroup, readsAny } from './local-groups.js'
-import type { DiagramGroup, DiagramPartition, DiagramState } from './model.js'
-import { withProgress } from './progress.js'
-import { type ClusterLayout, RemoteCluster } from './remote-cluster.js'
-import { type Choice, PartitionSelector } from './selection.js'
-import { Traffic } from './traffic.js'
-import { Watcher } from './watcher.js'
+import { OFFSETS_TOPIC } from '../../../coordinator/group/offsets-topic.ts'
+import { partitionForKey } from '../../../coordinator/partition-for-key.ts'
+import { METADATA_TOPIC, METADATA_TOPIC_ID } from '../../../protocol/metadata-topic.ts'
+import { lagsAt, type Position } from '../../admin/inspect/lag.ts'
+import { FetchSessions } from '../../capture/explain/story/fetch-sessions.ts'
+import type { Background } from '../../capture/explain/story/sentence.ts'
+import type { ConsoleContext } from '../context.ts'
+import { describeLocalGroup, readsAny } from './local-groups.ts'
+import type { DiagramGroup, DiagramPartition, DiagramState } from './model.ts'
+import { withProgress } from './progress.ts'
+import { type ClusterLayout, RemoteCluster } from './remote-cluster.ts'
+import { type Choice, PartitionSelector } from './selection.ts'
+import { Traffic } from './traffic.ts'
+import { Watcher } from './watcher.ts'
 
 const MAX_CLIENTS = 6
 const MAX_GROUPS = 4
@@ -24,11 +24,10 @@ export class DiagramFrames {
   readonly #remote: RemoteCluster
   readonly #selector: PartitionSelector
   readonly #sessions = new FetchSessions()
+  private readonly context: ConsoleContext
 
-  constructor(
-    private readonly context: ConsoleContext,
-    onClose: () => void,
-  ) {
+  constructor(context: ConsoleContext, onClose: () => void) {
+    this.context = context
     this.watcher = new Watcher(context, onClose)
     this.#traffic = new Traffic(context.recording.capture, context.fetchSession)
     this.#remote = new RemoteCluster(context)

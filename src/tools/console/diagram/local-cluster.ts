@@ -1,18 +1,21 @@
-import type { BrokerServices } from '../../../broker/services.js'
-import type { RequestClient } from '../../../client/node-client.js'
-import { OFFSETS_TOPIC } from '../../../coordinator/group/offsets-topic.js'
-import type { MetadataImage } from '../../../metadata/image.js'
-import type { RaftDriver } from '../../../raft/driver.js'
-import type { ControlContext } from '../../embedded/control/context.js'
-import type { BrokerNode } from '../../embedded/nodes/broker-node.js'
-import type { LocalGroup } from './local-groups.js'
-import type { DiagramNode, QuorumRole } from './model.js'
+import type { BrokerServices } from '../../../broker/services.ts'
+import type { RequestClient } from '../../../client/node-client.ts'
+import { OFFSETS_TOPIC } from '../../../coordinator/group/offsets-topic.ts'
+import type { MetadataImage } from '../../../metadata/image.ts'
+import type { RaftDriver } from '../../../raft/driver.ts'
+import type { ControlContext } from '../../embedded/control/context.ts'
+import type { BrokerNode } from '../../embedded/nodes/broker-node.ts'
+import type { LocalGroup } from './local-groups.ts'
+import type { DiagramNode, QuorumRole } from './model.ts'
 
 /** Reads the nodes in this process without requests or timers, so it works while they are paused or isolated. */
 export class LocalCluster {
   #lastImage: MetadataImage | undefined
+  private readonly context: Pick<ControlContext, 'nodes' | 'clusterParts'>
 
-  constructor(private readonly context: Pick<ControlContext, 'nodes' | 'clusterParts'>) {}
+  constructor(context: Pick<ControlContext, 'nodes' | 'clusterParts'>) {
+    this.context = context
+  }
 
   get brokers(): readonly BrokerNode[] {
     return this.parts?.nodes ?? this.context.nodes

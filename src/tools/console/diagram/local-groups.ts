@@ -1,23 +1,23 @@
-import type { BrokerServices } from '../../../broker/services.js'
-import { ClassicGroup } from '../../../coordinator/group/classic/classic-group.js'
-import type { ClassicMember } from '../../../coordinator/group/classic/classic-member.js'
-import { ConsumerGroup } from '../../../coordinator/group/consumer/consumer-group.js'
-import type { GroupStateMachine } from '../../../coordinator/group/group-state-machine.js'
-import type { AnyGroup } from '../../../coordinator/group/group-store.js'
-import { ShareGroup } from '../../../coordinator/group/share/share-group.js'
-import { DecodeError } from '../../../protocol/codec/index.js'
+import type { BrokerServices } from '../../../broker/services.ts'
+import { ClassicGroup } from '../../../coordinator/group/classic/classic-group.ts'
+import type { ClassicMember } from '../../../coordinator/group/classic/classic-member.ts'
+import { ConsumerGroup } from '../../../coordinator/group/consumer/consumer-group.ts'
+import type { GroupStateMachine } from '../../../coordinator/group/group-state-machine.ts'
+import type { AnyGroup } from '../../../coordinator/group/group-store.ts'
+import { ShareGroup } from '../../../coordinator/group/share/share-group.ts'
+import { DecodeError } from '../../../protocol/codec/index.ts'
 import {
   decodeAssignment,
   decodeSubscribedTopics,
   decodeSubscription,
-} from '../../../protocol/consumer-protocol.js'
+} from '../../../protocol/consumer-protocol.ts'
 import {
   byTopicPartition,
   partitionName,
   type TopicPartition,
-} from '../../../protocol/topic-partition.js'
-import { listed } from '../../../util/format.js'
-import type { DiagramGroup, DiagramMember } from './model.js'
+} from '../../../protocol/topic-partition.ts'
+import { listed } from '../../../util/format.ts'
+import type { DiagramGroup, DiagramMember } from './model.ts'
 
 /** A group in the memory of its coordinator. */
 export interface LocalGroup {

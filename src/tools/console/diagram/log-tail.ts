@@ -1,4 +1,4 @@
-import { KafkaError } from '../../../protocol/errors.js'
+import { KafkaError } from '../../../protocol/errors.ts'
 import {
   baseOffset,
   batchSize,
@@ -15,9 +15,9 @@ import {
   producerId,
   recordsCount,
   recordsOf,
-} from '../../../protocol/records/index.js'
-import type { Log } from '../../../storage/log/log.js'
-import { type DiagramRecord, TAIL_OFFSETS } from './model.js'
+} from '../../../protocol/records/index.ts'
+import type { Log } from '../../../storage/log/log.ts'
+import { type DiagramRecord, TAIL_OFFSETS } from './model.ts'
 
 /** Size of one read. A larger batch is described from its header. */
 const READ_BYTES = 16 * 1024

@@ -1,6 +1,6 @@
-import type { TopicPartition } from '../../../protocol/topic-partition.js'
-import type { Tone } from '../../capture/explain/story/sentence.js'
-import type { ReplicaChanges } from '../replication.js'
+import type { TopicPartition } from '../../../protocol/topic-partition.ts'
+import type { Tone } from '../../capture/explain/story/sentence.ts'
+import type { ReplicaChanges } from '../replication.ts'
 
 /** Number of offsets at the end of a log that the diagram describes. */
 export const TAIL_OFFSETS = 24

@@ -1,12 +1,12 @@
-import type { Position } from '../../admin/inspect/lag.js'
+import type { Position } from '../../admin/inspect/lag.ts'
 import {
   type DiagramGroup,
   type DiagramPartition,
   type GroupProgress,
   isSamePartition,
   leaderOf,
-} from './model.js'
-import type { Traffic } from './traffic.js'
+} from './model.ts'
+import type { Traffic } from './traffic.ts'
 
 interface Row {
   readonly progress: GroupProgress

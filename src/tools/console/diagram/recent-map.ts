@@ -1,7 +1,10 @@
 /** A map in the order of last writes, which evicts its oldest entry when it is full. */
 export class RecentMap<K, V> extends Map<K, V> {
-  constructor(private readonly maxSize: number) {
+  private readonly maxSize: number
+
+  constructor(maxSize: number) {
     super()
+    this.maxSize = maxSize
   }
 
   override set(key: K, value: V): this {

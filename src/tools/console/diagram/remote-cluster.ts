@@ -1,21 +1,21 @@
-import type { RequestClient } from '../../../client/node-client.js'
-import { systemClock } from '../../../env/time/clock.js'
-import type { PartitionImage } from '../../../metadata/topic.js'
-import { partitionName } from '../../../protocol/topic-partition.js'
-import { groupBy } from '../../../util/group-by.js'
-import { listGroups } from '../../admin/groups.js'
-import { ifSupported } from '../../admin/if-supported.js'
-import { committedOffsets, describeGroup } from '../../admin/inspect/groups.js'
-import { lagsAt, offsetsAfter, type Position } from '../../admin/inspect/lag.js'
-import { partitionIndexes, partitionOffsets } from '../../admin/inspect/offsets.js'
-import type { Brokers } from '../../cluster-client/brokers.js'
-import { fetchMetadata } from '../../cluster-client/metadata.js'
-import { quorumView } from '../cluster/quorum.js'
-import type { ConsoleContext } from '../context.js'
-import { ReassignmentProbe } from '../reassignment-probe.js'
-import { type ReplicaChanges, replicaChanges } from '../replication.js'
-import type { DiagramGroup, DiagramNode, DiagramPartition, LogOffsets } from './model.js'
-import { RecentMap } from './recent-map.js'
+import type { RequestClient } from '../../../client/node-client.ts'
+import { systemClock } from '../../../env/time/clock.ts'
+import type { PartitionImage } from '../../../metadata/topic.ts'
+import { partitionName } from '../../../protocol/topic-partition.ts'
+import { groupBy } from '../../../util/group-by.ts'
+import { listGroups } from '../../admin/groups.ts'
+import { ifSupported } from '../../admin/if-supported.ts'
+import { committedOffsets, describeGroup } from '../../admin/inspect/groups.ts'
+import { lagsAt, offsetsAfter, type Position } from '../../admin/inspect/lag.ts'
+import { partitionIndexes, partitionOffsets } from '../../admin/inspect/offsets.ts'
+import type { Brokers } from '../../cluster-client/brokers.ts'
+import { fetchMetadata } from '../../cluster-client/metadata.ts'
+import { quorumView } from '../cluster/quorum.ts'
+import type { ConsoleContext } from '../context.ts'
+import { ReassignmentProbe } from '../reassignment-probe.ts'
+import { type ReplicaChanges, replicaChanges } from '../replication.ts'
+import type { DiagramGroup, DiagramNode, DiagramPartition, LogOffsets } from './model.ts'
+import { RecentMap } from './recent-map.ts'
 
 const REFRESH_MS = 1000
 /** Age in ms at which a result counts as unknown. */
@@ -52,8 +52,11 @@ export class RemoteCluster {
   readonly #queries = new RecentMap<string, Query>(MAX_QUERIES)
   readonly #reassignments = new ReassignmentProbe(systemClock)
   readonly #notes = new Set<string>()
+  private readonly context: ConsoleContext
 
-  constructor(private readonly context: ConsoleContext) {}
+  constructor(context: ConsoleContext) {
+    this.context = context
+  }
 
   /** Returns the problems since the last call. */
   takeNotes(): string[] {

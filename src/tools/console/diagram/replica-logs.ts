@@ -1,9 +1,9 @@
-import { baseOffset, lastOffset, partitionLeaderEpoch } from '../../../protocol/records/index.js'
-import type { Log } from '../../../storage/log/log.js'
-import type { BrokerNode } from '../../embedded/nodes/broker-node.js'
-import { type LogTail, readBatches, readTail } from './log-tail.js'
-import type { DiagramRecord, DiagramReplica, LogOffsets, Truncation } from './model.js'
-import { RecentMap } from './recent-map.js'
+import { baseOffset, lastOffset, partitionLeaderEpoch } from '../../../protocol/records/index.ts'
+import type { Log } from '../../../storage/log/log.ts'
+import type { BrokerNode } from '../../embedded/nodes/broker-node.ts'
+import { type LogTail, readBatches, readTail } from './log-tail.ts'
+import type { DiagramRecord, DiagramReplica, LogOffsets, Truncation } from './model.ts'
+import { RecentMap } from './recent-map.ts'
 
 const MAX_TRUNCATIONS = 64
 /** Maximum number of a stopped broker's logs whose records are retained. The others retain their offsets. */

@@ -1,12 +1,12 @@
-import { batchSize } from '../../../protocol/records/index.js'
-import { detailOf } from '../../capture/views.js'
-import { badRequest, notFound } from '../../http/http-error.js'
-import { type Route, route } from '../../http/route.js'
-import { flag, text } from '../../http/schema.js'
-import type { ConsoleContext } from '../context.js'
-import { explainBatch } from '../log-files/batches.js'
-import { DiagramFrames } from './frames.js'
-import { parseChoice } from './selection.js'
+import { batchSize } from '../../../protocol/records/index.ts'
+import { detailOf } from '../../capture/views.ts'
+import { badRequest, notFound } from '../../http/http-error.ts'
+import { type Route, route } from '../../http/route.ts'
+import { flag, text } from '../../http/schema.ts'
+import type { ConsoleContext } from '../context.ts'
+import { explainBatch } from '../log-files/batches.ts'
+import { DiagramFrames } from './frames.ts'
+import { parseChoice } from './selection.ts'
 
 /** Routes of the diagram. They never wait for a Kafka request or a timer. */
 export function diagramRoutes(): readonly Route<ConsoleContext>[] {

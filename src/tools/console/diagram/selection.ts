@@ -1,9 +1,9 @@
-import { isInternalTopic } from '../../../broker/internal-topic.js'
-import { listed } from '../../../util/format.js'
-import { badRequest } from '../../http/http-error.js'
-import type { LocalCluster } from './local-cluster.js'
-import { RecentMap } from './recent-map.js'
-import type { TopicLayout } from './remote-cluster.js'
+import { isInternalTopic } from '../../../broker/internal-topic.ts'
+import { listed } from '../../../util/format.ts'
+import { badRequest } from '../../http/http-error.ts'
+import type { LocalCluster } from './local-cluster.ts'
+import { RecentMap } from './recent-map.ts'
+import type { TopicLayout } from './remote-cluster.ts'
 
 const MAX_CHOSEN_TOPICS = 8
 const MAX_BUSIEST_TOPICS = 3
@@ -49,11 +49,16 @@ export class PartitionSelector {
   #busiest: readonly string[] = []
   #rankedMs = -Infinity
   readonly #held = new RecentMap<string, { indexes: readonly number[]; atMs: number }>(MAX_HELD)
+  private readonly local: LocalCluster | undefined
+  private readonly activityOf: (topic: string, partition?: number) => number
 
   constructor(
-    private readonly local: LocalCluster | undefined,
-    private readonly activityOf: (topic: string, partition?: number) => number,
-  ) {}
+    local: LocalCluster | undefined,
+    activityOf: (topic: string, partition?: number) => number,
+  ) {
+    this.local = local
+    this.activityOf = activityOf
+  }
 
   /** @param choice empty selects the busiest topics */
   select(topics: ReadonlyMap<string, TopicLayout>, choice: Choice, nowMs: number): Selection {

@@ -1,24 +1,24 @@
-import { hasVersion } from '../../../protocol/codec/message.js'
-import { FetchRequest } from '../../../protocol/schema/fetch.js'
-import { ProduceRequest } from '../../../protocol/schema/produce.js'
-import { partitionName, type TopicPartition } from '../../../protocol/topic-partition.js'
-import { groupBy } from '../../../util/group-by.js'
-import type { Capture } from '../../capture/capture.js'
-import type { Exchange } from '../../capture/exchange.js'
-import type { KnownSession } from '../../capture/explain/story/fetch-sessions.js'
-import { readRequest } from '../../capture/explain/story/reading.js'
-import type { Background } from '../../capture/explain/story/sentence.js'
-import { describeObserved } from '../../capture/explain/story/story.js'
+import { hasVersion } from '../../../protocol/codec/message.ts'
+import { FetchRequest } from '../../../protocol/schema/fetch.ts'
+import { ProduceRequest } from '../../../protocol/schema/produce.ts'
+import { partitionName, type TopicPartition } from '../../../protocol/topic-partition.ts'
+import { groupBy } from '../../../util/group-by.ts'
+import type { Capture } from '../../capture/capture.ts'
+import type { Exchange } from '../../capture/exchange.ts'
+import type { KnownSession } from '../../capture/explain/story/fetch-sessions.ts'
+import { readRequest } from '../../capture/explain/story/reading.ts'
+import type { Background } from '../../capture/explain/story/sentence.ts'
+import { describeObserved } from '../../capture/explain/story/story.ts'
 import {
   type AssignedMember,
   attribute,
   type FetchingConnection,
   rivalsOf,
-} from '../../diagnostics/attribution.js'
-import { memberIdOf } from '../../diagnostics/diagnosis/evidence/group-exchanges.js'
-import { type Boxes, classify, type Flow, requestOf } from './flows.js'
-import type { DiagramClient, DiagramRequest } from './model.js'
-import { RecentMap } from './recent-map.js'
+} from '../../diagnostics/attribution.ts'
+import { memberIdOf } from '../../diagnostics/diagnosis/evidence/group-exchanges.ts'
+import { type Boxes, classify, type Flow, requestOf } from './flows.ts'
+import type { DiagramClient, DiagramRequest } from './model.ts'
+import { RecentMap } from './recent-map.ts'
 
 /** Maximum number of exchanges that one update decodes, for each connection and API, and in total. */
 const MAX_PER_SERIES = 6
@@ -66,11 +66,13 @@ export class Traffic {
   /** Each member's assignment, and the time at which it was first seen. */
   #assignments = new Map<string, { readonly names: string; readonly sinceMs: number }>()
   #revision = 0
+  private readonly capture: Capture
+  private readonly session: KnownSession | undefined
 
-  constructor(
-    private readonly capture: Capture,
-    private readonly session: KnownSession | undefined,
-  ) {}
+  constructor(capture: Capture, session: KnownSession | undefined) {
+    this.capture = capture
+    this.session = session
+  }
 
   /** Reads the exchanges that changed since the last call. */
   update(background: Background): void {

@@ -1,21 +1,21 @@
-import { partitionName } from '../../../protocol/topic-partition.js'
-import type { Log } from '../../../storage/log/log.js'
-import type { Exchange } from '../../capture/exchange.js'
-import { clientNameOf } from '../../capture/explain/story/story.js'
-import { isToController } from '../../capture/inter-broker.js'
-import { IDLE_MS } from '../../capture/recording.js'
-import { TokenBucket } from '../../capture/token-bucket.js'
-import { MEMBERSHIP_APIS } from '../../diagnostics/attribution.js'
-import type { BrokerNode } from '../../embedded/nodes/broker-node.js'
-import type { ConsoleContext } from '../context.js'
-import { replicaChanges } from '../replication.js'
-import { EventLog } from './events.js'
-import { describeLocalGroup } from './local-groups.js'
-import type { DiagramPartition } from './model.js'
-import { RecentMap } from './recent-map.js'
-import type { ClusterLayout } from './remote-cluster.js'
-import { ReplicaLogs } from './replica-logs.js'
-import type { Selection } from './selection.js'
+import { partitionName } from '../../../protocol/topic-partition.ts'
+import type { Log } from '../../../storage/log/log.ts'
+import type { Exchange } from '../../capture/exchange.ts'
+import { clientNameOf } from '../../capture/explain/story/story.ts'
+import { isToController } from '../../capture/inter-broker.ts'
+import { IDLE_MS } from '../../capture/recording.ts'
+import { TokenBucket } from '../../capture/token-bucket.ts'
+import { MEMBERSHIP_APIS } from '../../diagnostics/attribution.ts'
+import type { BrokerNode } from '../../embedded/nodes/broker-node.ts'
+import type { ConsoleContext } from '../context.ts'
+import { replicaChanges } from '../replication.ts'
+import { EventLog } from './events.ts'
+import { describeLocalGroup } from './local-groups.ts'
+import type { DiagramPartition } from './model.ts'
+import { RecentMap } from './recent-map.ts'
+import type { ClusterLayout } from './remote-cluster.ts'
+import { ReplicaLogs } from './replica-logs.ts'
+import type { Selection } from './selection.ts'
 
 const MAX_WATCHED_TOPICS = 12
 const MAX_SAMPLES_PER_SECOND = 200
@@ -31,11 +31,12 @@ export class Watcher {
   readonly #samples = new TokenBucket(MAX_SAMPLES_PER_SECOND)
   readonly #nowMs: () => number
   #viewedMs: number
+  private readonly context: ConsoleContext
+  private readonly onClose: () => void
 
-  constructor(
-    private readonly context: ConsoleContext,
-    private readonly onClose: () => void,
-  ) {
+  constructor(context: ConsoleContext, onClose: () => void) {
+    this.context = context
+    this.onClose = onClose
     this.#nowMs = context.recording.capture.nowMs
     this.#viewedMs = this.#nowMs()
     this.events = new EventLog(this.#nowMs)

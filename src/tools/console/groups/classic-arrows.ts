@@ -1,11 +1,11 @@
-import { ErrorCode, errorName } from '../../../protocol/errors.js'
-import { listText } from '../../../util/format.js'
-import { assignedIn, subscribedIn } from '../../capture/explain/consumer-protocol.js'
+import { ErrorCode, errorName } from '../../../protocol/errors.ts'
+import { listText } from '../../../util/format.ts'
+import { assignedIn, subscribedIn } from '../../capture/explain/consumer-protocol.ts'
 import type {
   GroupExchange,
   GroupExchangeOf,
-} from '../../diagnostics/diagnosis/evidence/group-exchanges.js'
-import { type Arrow, arrowsOf } from '../../diagnostics/diagnosis/evidence/rebalance.js'
+} from '../../diagnostics/diagnosis/evidence/group-exchanges.ts'
+import { type Arrow, arrowsOf } from '../../diagnostics/diagnosis/evidence/rebalance.ts'
 
 export const leavingMembers = ({ request }: GroupExchangeOf<'LeaveGroup'>) =>
   request.members.length > 0 ? request.members : [{ memberId: request.memberId, reason: null }]

@@ -1,7 +1,7 @@
-import { ErrorCode } from '../../../protocol/errors.js'
-import { listText } from '../../../util/format.js'
-import { assignedIn, ownedIn, subscribedIn } from '../../capture/explain/consumer-protocol.js'
-import type { GroupExchange } from '../../diagnostics/diagnosis/evidence/group-exchanges.js'
+import { ErrorCode } from '../../../protocol/errors.ts'
+import { listText } from '../../../util/format.ts'
+import { assignedIn, ownedIn, subscribedIn } from '../../capture/explain/consumer-protocol.ts'
+import type { GroupExchange } from '../../diagnostics/diagnosis/evidence/group-exchanges.ts'
 import {
   byName,
   inOrder,
@@ -9,8 +9,8 @@ import {
   namesOf,
   type Rebalance,
   type RebalancedMember,
-} from '../../diagnostics/diagnosis/evidence/rebalance.js'
-import { classicArrows, leavingMemberIds, leavingMembers, memberIdOf } from './classic-arrows.js'
+} from '../../diagnostics/diagnosis/evidence/rebalance.ts'
+import { classicArrows, leavingMemberIds, leavingMembers, memberIdOf } from './classic-arrows.ts'
 
 /** Standard assignors that support only the eager protocol, whatever a member reports as owned. */
 const EAGER_ASSIGNORS: ReadonlySet<string | null> = new Set(['range', 'roundrobin', 'sticky'])

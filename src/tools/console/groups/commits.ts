@@ -1,5 +1,5 @@
-import { partitionName } from '../../../protocol/topic-partition.js'
-import type { ReadPartition } from '../../diagnostics/diagnosis/evidence/group-detail.js'
+import { partitionName } from '../../../protocol/topic-partition.ts'
+import type { ReadPartition } from '../../diagnostics/diagnosis/evidence/group-detail.ts'
 
 /** Identifies a group's committed offsets, because a group that is created again has no new ID. */
 export const describeCommits = (partitions: readonly ReadPartition[]): string =>

@@ -1,10 +1,10 @@
-import { ErrorCode, errorName } from '../../../protocol/errors.js'
-import type { ConsumerGroupHeartbeatRequest } from '../../../protocol/schema/consumer-group-heartbeat.js'
-import { formatDuration, listText } from '../../../util/format.js'
+import { ErrorCode, errorName } from '../../../protocol/errors.ts'
+import type { ConsumerGroupHeartbeatRequest } from '../../../protocol/schema/consumer-group-heartbeat.ts'
+import { formatDuration, listText } from '../../../util/format.ts'
 import type {
   GroupExchange,
   GroupExchangeOf,
-} from '../../diagnostics/diagnosis/evidence/group-exchanges.js'
+} from '../../diagnostics/diagnosis/evidence/group-exchanges.ts'
 import {
   type Arrow,
   arrowsOf,
@@ -13,7 +13,7 @@ import {
   namesOf,
   type Rebalance,
   type RebalancedMember,
-} from '../../diagnostics/diagnosis/evidence/rebalance.js'
+} from '../../diagnostics/diagnosis/evidence/rebalance.ts'
 
 /** Epoch 0 joins the group. Negative epochs leave it, permanently or as a static member. */
 const JOINING = 0
@@ -86,14 +86,23 @@ class Group {
   #epoch = 0
   /** Assignments before the current heartbeat. */
   #before: Assignments = new Map()
+  private readonly names: ReadonlyMap<string, string>
+  private readonly topics: ReadonlyMap<string, string>
+  /** The time of each member's last retained heartbeat. */
+  private readonly finalMs: ReadonlyMap<string, number>
+  private readonly evictedUntilMs: number
 
   constructor(
-    private readonly names: ReadonlyMap<string, string>,
-    private readonly topics: ReadonlyMap<string, string>,
-    /** The time of each member's last retained heartbeat. */
-    private readonly finalMs: ReadonlyMap<string, number>,
-    private readonly evictedUntilMs: number,
-  ) {}
+    names: ReadonlyMap<string, string>,
+    topics: ReadonlyMap<string, string>,
+    finalMs: ReadonlyMap<string, number>,
+    evictedUntilMs: number,
+  ) {
+    this.names = names
+    this.topics = topics
+    this.finalMs = finalMs
+    this.evictedUntilMs = evictedUntilMs
+  }
 
   replay(exchange: Heartbeat): void {
     this.#before = this.#assignments()

@@ -1,7 +1,7 @@
-import { OFFSETS_TOPIC } from '../../../coordinator/group/offsets-topic.js'
-import { partitionForKey } from '../../../coordinator/partition-for-key.js'
-import type { Brokers } from '../../cluster-client/brokers.js'
-import { fetchMetadata, partitionsIn } from '../../cluster-client/metadata.js'
+import { OFFSETS_TOPIC } from '../../../coordinator/group/offsets-topic.ts'
+import { partitionForKey } from '../../../coordinator/partition-for-key.ts'
+import type { Brokers } from '../../cluster-client/brokers.ts'
+import { fetchMetadata, partitionsIn } from '../../cluster-client/metadata.ts'
 
 /** The partition of `__consumer_offsets` that stores a group. Its leader is the group's coordinator. */
 export interface GroupPartition {

@@ -1,9 +1,9 @@
-import { type LagAnswers, lagAnswers } from '../../admin/inspect/lag-text.js'
-import { analyzeGroup } from '../../diagnostics/diagnosis/checks/growing-lag.js'
-import { groupDetail } from '../../diagnostics/diagnosis/evidence/group-detail.js'
-import type { ProblemMonitor } from '../../diagnostics/diagnosis/report/monitor.js'
-import { type Route, route } from '../../http/route.js'
-import type { ConsoleContext } from '../context.js'
+import { type LagAnswers, lagAnswers } from '../../admin/inspect/lag-text.ts'
+import { analyzeGroup } from '../../diagnostics/diagnosis/checks/growing-lag.ts'
+import { groupDetail } from '../../diagnostics/diagnosis/evidence/group-detail.ts'
+import type { ProblemMonitor } from '../../diagnostics/diagnosis/report/monitor.ts'
+import { type Route, route } from '../../http/route.ts'
+import type { ConsoleContext } from '../context.ts'
 
 export interface ExplainedLag {
   /** Null without lag. */

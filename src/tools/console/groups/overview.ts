@@ -1,18 +1,18 @@
-import { yieldToEventLoop } from '../../../env/time/scheduler.js'
-import type { Listing } from '../../admin/inspect/coordinators.js'
-import { groupListing } from '../../admin/inspect/groups.js'
-import type { Brokers } from '../../cluster-client/brokers.js'
-import { diagnoseGroup } from '../../diagnostics/diagnosis/checks/group-diagnosis.js'
+import { yieldToEventLoop } from '../../../env/time/scheduler.ts'
+import type { Listing } from '../../admin/inspect/coordinators.ts'
+import { groupListing } from '../../admin/inspect/groups.ts'
+import type { Brokers } from '../../cluster-client/brokers.ts'
+import { diagnoseGroup } from '../../diagnostics/diagnosis/checks/group-diagnosis.ts'
 import {
   type GroupDetail,
   groupDetails,
-} from '../../diagnostics/diagnosis/evidence/group-detail.js'
-import { totalLag } from '../../diagnostics/diagnosis/evidence/group-lag.js'
-import type { LocalStateLookup } from '../../diagnostics/diagnosis/evidence/local-group-state.js'
-import { findingsOf } from '../../diagnostics/diagnosis/report/diagnose.js'
-import type { Observation } from '../../diagnostics/diagnosis/report/monitor.js'
-import type { Finding } from '../../diagnostics/diagnosis/rules/finding.js'
-import { describeRows } from '../describe-rows.js'
+} from '../../diagnostics/diagnosis/evidence/group-detail.ts'
+import { totalLag } from '../../diagnostics/diagnosis/evidence/group-lag.ts'
+import type { LocalStateLookup } from '../../diagnostics/diagnosis/evidence/local-group-state.ts'
+import { findingsOf } from '../../diagnostics/diagnosis/report/diagnose.ts'
+import type { Observation } from '../../diagnostics/diagnosis/report/monitor.ts'
+import type { Finding } from '../../diagnostics/diagnosis/rules/finding.ts'
+import { describeRows } from '../describe-rows.ts'
 
 /** Maximum number of groups whose members and lag are fetched at a time. */
 export const MAX_DESCRIBED_GROUPS = 200

@@ -1,8 +1,8 @@
-import type { Capture } from '../../capture/capture.js'
-import { groupExchanges } from '../../diagnostics/diagnosis/evidence/group-exchanges.js'
-import type { Rebalance } from '../../diagnostics/diagnosis/evidence/rebalance.js'
-import { classicRebalances } from './classic-rebalances.js'
-import { consumerRebalances } from './consumer-rebalances.js'
+import type { Capture } from '../../capture/capture.ts'
+import { groupExchanges } from '../../diagnostics/diagnosis/evidence/group-exchanges.ts'
+import type { Rebalance } from '../../diagnostics/diagnosis/evidence/rebalance.ts'
+import { classicRebalances } from './classic-rebalances.ts'
+import { consumerRebalances } from './consumer-rebalances.ts'
 
 /** Limits the response size. Older rebalances are rarely needed. */
 const MAX_REBALANCES = 50

@@ -1,20 +1,20 @@
-import { partitionName, type TopicPartition } from '../../../protocol/topic-partition.js'
-import type { Admin } from '../../admin/admin.js'
-import { requireEmpty } from '../../admin/groups.js'
-import { committedOffsets, describeGroup } from '../../admin/inspect/groups.js'
-import { partitionIndexes, partitionOffsets } from '../../admin/inspect/offsets.js'
-import { shareOffsets } from '../../admin/inspect/share-groups.js'
+import { partitionName, type TopicPartition } from '../../../protocol/topic-partition.ts'
+import type { Admin } from '../../admin/admin.ts'
+import { requireEmpty } from '../../admin/groups.ts'
+import { committedOffsets, describeGroup } from '../../admin/inspect/groups.ts'
+import { partitionIndexes, partitionOffsets } from '../../admin/inspect/offsets.ts'
+import { shareOffsets } from '../../admin/inspect/share-groups.ts'
 import {
   type Position,
   previewPosition,
   requireCertain,
   searchWarning,
-} from '../../admin/position.js'
-import type { CommittedOffset } from '../../admin/views.js'
-import type { Brokers } from '../../cluster-client/brokers.js'
-import { unknownPartitionError } from '../../cluster-client/cluster-client.js'
-import { noLeaderError, partitionsOf } from '../../cluster-client/metadata.js'
-import { targetChanged } from '../target.js'
+} from '../../admin/position.ts'
+import type { CommittedOffset } from '../../admin/views.ts'
+import type { Brokers } from '../../cluster-client/brokers.ts'
+import { unknownPartitionError } from '../../cluster-client/cluster-client.ts'
+import { noLeaderError, partitionsOf } from '../../cluster-client/metadata.ts'
+import { targetChanged } from '../target.ts'
 
 /** The offset change for one partition. */
 export interface ResetStep extends TopicPartition {

@@ -1,4 +1,4 @@
-import type { ShareRecordQuery, ShareRecordState, ShareRecordView } from '../../admin/views.js'
+import type { ShareRecordQuery, ShareRecordState, ShareRecordView } from '../../admin/views.ts'
 
 /** Maximum rows per state, from the start of each partition. */
 export const MAX_ROWS = 100

@@ -1,4 +1,4 @@
-import type { DiskFile } from '../../../env/disk/disk.js'
+import type { DiskFile } from '../../../env/disk/disk.ts'
 import {
   baseOffset,
   batchSize,
@@ -15,13 +15,13 @@ import {
   partitionLeaderEpoch,
   producerId,
   recordsCount,
-} from '../../../protocol/records/index.js'
-import { fileName, LOG_SUFFIX, parseLogDirectoryName } from '../../../storage/file-names.js'
-import { annotateBatches } from '../../capture/annotate/batches.js'
-import { explainBytes, type Part } from '../../capture/explain/explain.js'
-import { withoutSecrets } from '../../capture/explain/secrets.js'
-import { indexEntries, openSegment, type SegmentIndexEntries } from './log-detail.js'
-import type { LogLocation } from './log-files.js'
+} from '../../../protocol/records/index.ts'
+import { fileName, LOG_SUFFIX, parseLogDirectoryName } from '../../../storage/file-names.ts'
+import { annotateBatches } from '../../capture/annotate/batches.ts'
+import { explainBytes, type Part } from '../../capture/explain/explain.ts'
+import { withoutSecrets } from '../../capture/explain/secrets.ts'
+import { indexEntries, openSegment, type SegmentIndexEntries } from './log-detail.ts'
+import type { LogLocation } from './log-files.ts'
 
 export interface BatchView {
   /** Byte position in the segment file. */

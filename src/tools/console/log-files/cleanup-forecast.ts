@@ -1,8 +1,8 @@
-import { cleanableRange, isWorthCleaning } from '../../../storage/cleaner/log-to-clean.js'
-import type { LogConfig } from '../../../storage/log/log-config.js'
-import type { PartitionLog } from '../../../storage/log/partition-log.js'
-import { type DeletionReason, deletableSegments } from '../../../storage/log/retention.js'
-import type { LogSegment } from '../../../storage/segment/segment.js'
+import { cleanableRange, isWorthCleaning } from '../../../storage/cleaner/log-to-clean.ts'
+import type { LogConfig } from '../../../storage/log/log-config.ts'
+import type { PartitionLog } from '../../../storage/log/partition-log.ts'
+import { type DeletionReason, deletableSegments } from '../../../storage/log/retention.ts'
+import type { LogSegment } from '../../../storage/segment/segment.ts'
 
 /** The predicted cleanup of a segment, with its reason. */
 export interface CleanupForecast {

@@ -1,8 +1,8 @@
-import type { Disk } from '../../../env/disk/disk.js'
-import { decodeStream } from '../../capture/decode/decode.js'
-import { fileKind } from '../../capture/decode/files.js'
-import type { Part } from '../../capture/explain/explain.js'
-import { withoutSecrets } from '../../capture/explain/secrets.js'
+import type { Disk } from '../../../env/disk/disk.ts'
+import { decodeStream } from '../../capture/decode/decode.ts'
+import { fileKind } from '../../capture/decode/files.ts'
+import type { Part } from '../../capture/explain/explain.ts'
+import { withoutSecrets } from '../../capture/explain/secrets.ts'
 
 /** A logical part of a file, such as a batch or a run of index entries. */
 export interface FileSection {

@@ -6,13 +6,13 @@ import {
   offsetOfFile,
   TIME_INDEX_SUFFIX,
   TXN_INDEX_SUFFIX,
-} from '../../../storage/file-names.js'
-import { OffsetIndex } from '../../../storage/index/offset-index.js'
-import { TimeIndex } from '../../../storage/index/time-index.js'
-import { TransactionIndex } from '../../../storage/index/transaction-index.js'
-import type { PartitionLog } from '../../../storage/log/partition-log.js'
-import { type CleanupForecast, forecastCleanup } from './cleanup-forecast.js'
-import { type FileView, filesIn, type LogLocation } from './log-files.js'
+} from '../../../storage/file-names.ts'
+import { OffsetIndex } from '../../../storage/index/offset-index.ts'
+import { TimeIndex } from '../../../storage/index/time-index.ts'
+import { TransactionIndex } from '../../../storage/index/transaction-index.ts'
+import type { PartitionLog } from '../../../storage/log/partition-log.ts'
+import { type CleanupForecast, forecastCleanup } from './cleanup-forecast.ts'
+import { type FileView, filesIn, type LogLocation } from './log-files.ts'
 
 export interface SegmentView {
   readonly baseOffset: number

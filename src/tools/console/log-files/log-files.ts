@@ -1,8 +1,8 @@
-import type { Disk } from '../../../env/disk/disk.js'
-import { logDirectoryName, parseLogDirectoryName } from '../../../storage/file-names.js'
-import type { Log, LogDirectory } from '../../../storage/log/log.js'
-import { PartitionLog } from '../../../storage/log/partition-log.js'
-import { fileKind } from '../../capture/decode/files.js'
+import type { Disk } from '../../../env/disk/disk.ts'
+import { logDirectoryName, parseLogDirectoryName } from '../../../storage/file-names.ts'
+import type { Log, LogDirectory } from '../../../storage/log/log.ts'
+import { PartitionLog } from '../../../storage/log/partition-log.ts'
+import { fileKind } from '../../capture/decode/files.ts'
 
 /** The log storage of a broker in this process. */
 export interface NodeFiles {

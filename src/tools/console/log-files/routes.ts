@@ -1,12 +1,12 @@
-import { DiskError } from '../../../env/disk/disk.js'
-import { notFound } from '../../http/http-error.js'
-import { type Route, route } from '../../http/route.js'
-import { integer, text } from '../../http/schema.js'
-import type { ConsoleContext } from '../context.js'
-import { batchDetail, batchPage, positionBefore } from './batches.js'
-import { fileSections } from './file-sections.js'
-import { logDetail } from './log-detail.js'
-import { directoryViews, type LogLocation, locateLog } from './log-files.js'
+import { DiskError } from '../../../env/disk/disk.ts'
+import { notFound } from '../../http/http-error.ts'
+import { type Route, route } from '../../http/route.ts'
+import { integer, text } from '../../http/schema.ts'
+import type { ConsoleContext } from '../context.ts'
+import { batchDetail, batchPage, positionBefore } from './batches.ts'
+import { fileSections } from './file-sections.ts'
+import { logDetail } from './log-detail.ts'
+import { directoryViews, type LogLocation, locateLog } from './log-files.ts'
 
 /** Maximum number of logs of each directory in a response. */
 const MAX_LOGS = 1000

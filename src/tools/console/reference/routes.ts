@@ -1,7 +1,7 @@
-import { apiNamed } from '../../../protocol/apis.js'
-import { ErrorCode } from '../../../protocol/errors.js'
-import { notFound } from '../../http/http-error.js'
-import { type Route, route } from '../../http/route.js'
+import { apiNamed } from '../../../protocol/apis.ts'
+import { ErrorCode } from '../../../protocol/errors.ts'
+import { notFound } from '../../http/http-error.ts'
+import { type Route, route } from '../../http/route.ts'
 import {
   apiExample,
   conversationReference,
@@ -10,9 +10,9 @@ import {
   messageReference,
   ruleReference,
   termReference,
-} from '../../protocol-reference/index.js'
-import type { ConsoleContext } from '../context.js'
-import { apiSummaries, apiView, exampleView } from './views.js'
+} from '../../protocol-reference/index.ts'
+import type { ConsoleContext } from '../context.ts'
+import { apiSummaries, apiView, exampleView } from './views.ts'
 
 export interface ErrorView extends ErrorReference {
   readonly name: string

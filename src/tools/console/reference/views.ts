@@ -1,18 +1,18 @@
-import type { ApiName } from '../../../protocol/api-keys.js'
-import { type Api, apis } from '../../../protocol/apis.js'
-import { SIZE_BYTES } from '../../../protocol/big-endian.js'
-import type { AnyField, Fields, WireType } from '../../../protocol/codec/field.js'
-import { requestHeaderVersion, responseHeaderVersion } from '../../../protocol/codec/headers.js'
-import { type AnyMessage, includes, type Versions } from '../../../protocol/codec/index.js'
-import { planStruct } from '../../../protocol/codec/plan.js'
-import { type Explanation, explainRequest, explainResponse } from '../../capture/explain/explain.js'
-import type { FrameView } from '../../capture/views.js'
+import type { ApiName } from '../../../protocol/api-keys.ts'
+import { type Api, apis } from '../../../protocol/apis.ts'
+import { SIZE_BYTES } from '../../../protocol/big-endian.ts'
+import type { AnyField, Fields, WireType } from '../../../protocol/codec/field.ts'
+import { requestHeaderVersion, responseHeaderVersion } from '../../../protocol/codec/headers.ts'
+import { type AnyMessage, includes, type Versions } from '../../../protocol/codec/index.ts'
+import { planStruct } from '../../../protocol/codec/plan.ts'
+import { type Explanation, explainRequest, explainResponse } from '../../capture/explain/explain.ts'
+import type { FrameView } from '../../capture/views.ts'
 import {
   apiReference,
   type Example,
   type MessageReference,
   ruleTitlesOf,
-} from '../../protocol-reference/index.js'
+} from '../../protocol-reference/index.ts'
 
 /** An inclusive version range. */
 export type Range = readonly [first: number, last: number]

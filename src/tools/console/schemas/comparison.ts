@@ -1,11 +1,11 @@
-import { indentJson } from '../../../util/json.js'
-import { exceedsValues } from '../../../util/json-size.js'
-import type { SchemaContent, SubjectSchema } from '../../schema-registry/model.js'
-import type { CompatibilityVerdict, SchemaRegistry } from '../../schema-registry/registry.js'
-import { unlessAbsent } from '../../schema-registry/registry-error.js'
-import { reviewChange, reviewedVersion, reviewSubject } from '../../schema-registry/review.js'
-import type { Reading } from '../../schema-registry/review-model.js'
-import { reviewLines } from '../../schema-registry/review-text.js'
+import { indentJson } from '../../../util/json.ts'
+import { exceedsValues } from '../../../util/json-size.ts'
+import type { SchemaContent, SubjectSchema } from '../../schema-registry/model.ts'
+import type { CompatibilityVerdict, SchemaRegistry } from '../../schema-registry/registry.ts'
+import { unlessAbsent } from '../../schema-registry/registry-error.ts'
+import { reviewChange, reviewedVersion, reviewSubject } from '../../schema-registry/review.ts'
+import type { Reading } from '../../schema-registry/review-model.ts'
+import { reviewLines } from '../../schema-registry/review-text.ts'
 
 /** Larger or slower diffs are shown as a removal of the old text and an addition of the new one. */
 const MAX_CHANGES = 2000

@@ -1,6 +1,6 @@
-import type { Job } from '../../../env/threads/executor.js'
-import { indentJson } from '../../../util/json.js'
-import { compileGenerator, type GeneratorSchema } from '../../record-io/generate/generator.js'
+import type { Job } from '../../../env/threads/executor.ts'
+import { indentJson } from '../../../util/json.ts'
+import { compileGenerator, type GeneratorSchema } from '../../record-io/generate/generator.ts'
 
 /** A valid value for the produce form, or the reason why there is none. */
 export type SchemaExample = { readonly json: string } | { readonly problem: string }

@@ -1,8 +1,8 @@
-import { moduleBase } from '../../../env/process/runtime-require.js'
-import { type Executor, inlineExecutor, JobTimeoutError } from '../../../env/threads/executor.js'
-import { ThreadExecutor } from '../../../env/threads/thread-executor.js'
-import type { GeneratorSchema } from '../../record-io/generate/generator.js'
-import { exampleJob, type SchemaExample } from './example-job.js'
+import { moduleBase } from '../../../env/process/runtime-require.ts'
+import { type Executor, inlineExecutor, JobTimeoutError } from '../../../env/threads/executor.ts'
+import { ThreadExecutor } from '../../../env/threads/thread-executor.ts'
+import type { GeneratorSchema } from '../../record-io/generate/generator.ts'
+import { exampleJob, type SchemaExample } from './example-job.ts'
 
 /** The bundled source of `generator-worker.ts`. Defined by the build. */
 declare const SAMSA_GENERATOR_WORKER: string

@@ -1,7 +1,7 @@
-import type { CompatibilityLevel, Mode, SubjectSchema } from '../../schema-registry/model.js'
-import type { SchemaRegistry } from '../../schema-registry/registry.js'
-import { RegistryError } from '../../schema-registry/registry-error.js'
-import { describeRows } from '../describe-rows.js'
+import type { CompatibilityLevel, Mode, SubjectSchema } from '../../schema-registry/model.ts'
+import type { SchemaRegistry } from '../../schema-registry/registry.ts'
+import { RegistryError } from '../../schema-registry/registry-error.ts'
+import { describeRows } from '../describe-rows.ts'
 
 /** Default number of subjects per response. */
 export const MAX_SUBJECTS = 500

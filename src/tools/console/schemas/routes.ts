@@ -1,21 +1,21 @@
-import { HttpError, withBadRequestErrors } from '../../http/http-error.js'
-import { type Route, route } from '../../http/route.js'
-import { flag, integer, list, type Of, object, oneOf, text } from '../../http/schema.js'
-import { schemaSerializer } from '../../record-io/schemas/schema-serializer.js'
-import { parseReference, requireNoOtherWriter } from '../../schema-registry/administration.js'
+import { HttpError, withBadRequestErrors } from '../../http/http-error.ts'
+import { type Route, route } from '../../http/route.ts'
+import { flag, integer, list, type Of, object, oneOf, text } from '../../http/schema.ts'
+import { schemaSerializer } from '../../record-io/schemas/schema-serializer.ts'
+import { parseReference, requireNoOtherWriter } from '../../schema-registry/administration.ts'
 import {
   SCHEMA_TYPES,
   type SchemaContent,
   type SubjectSchema,
-} from '../../schema-registry/model.js'
-import type { SchemaRegistry } from '../../schema-registry/registry.js'
-import { RegistryError } from '../../schema-registry/registry-error.js'
-import { registerReviewed } from '../../schema-registry/review.js'
-import type { ConsoleContext } from '../context.js'
-import { targetChanged } from '../target.js'
-import { checkSchema, comparison, formatSchema, type SchemaComparison } from './comparison.js'
-import type { ExampleGenerator } from './example.js'
-import { subjectDetail, subjectsOverview } from './overview.js'
+} from '../../schema-registry/model.ts'
+import type { SchemaRegistry } from '../../schema-registry/registry.ts'
+import { RegistryError } from '../../schema-registry/registry-error.ts'
+import { registerReviewed } from '../../schema-registry/review.ts'
+import type { ConsoleContext } from '../context.ts'
+import { targetChanged } from '../target.ts'
+import { checkSchema, comparison, formatSchema, type SchemaComparison } from './comparison.ts'
+import type { ExampleGenerator } from './example.ts'
+import { subjectDetail, subjectsOverview } from './overview.ts'
 
 /** A schema version, optionally compared with another version. */
 export interface SchemaDetail extends SubjectSchema {
@@ -79,7 +79,7 @@ function exampleRoute(): Route<ConsoleContext> {
         const schema = await registry.version(params.subject!, params.version!)
         const source = await registry.source(schema)
         // The module contains the worker's script, which is large.
-        generator ??= import('./example.js').then(({ ExampleGenerator }) => new ExampleGenerator())
+        generator ??= import('./example.ts').then(({ ExampleGenerator }) => new ExampleGenerator())
         return (await generator).generate({ type: schema.schemaType, source }, context.nowMs())
       }),
   })

@@ -1,19 +1,19 @@
 // One request of a search in several topics. The browser holds the cursors, so the server retains nothing.
 
-import { systemClock } from '../../../env/time/clock.js'
-import { yieldToEventLoop } from '../../../env/time/scheduler.js'
-import { KafkaError } from '../../../protocol/errors.js'
+import { systemClock } from '../../../env/time/clock.ts'
+import { yieldToEventLoop } from '../../../env/time/scheduler.ts'
+import { KafkaError } from '../../../protocol/errors.ts'
 import {
   knownTopic,
   noLeaderError,
   requireTopicId,
   TopicGoneError,
-} from '../../cluster-client/metadata.js'
-import { HttpError } from '../../http/http-error.js'
-import { decodedRows } from '../../record-io/display/decoded-rows.js'
-import { MAX_PREVIEW_BYTES, type MessagePage, messagePage } from '../topics/message-page.js'
-import { type PageRequest, previewRows, queryOf, type ReadContext } from '../topics/page-query.js'
-import type { Offsets } from '../topics/positions.js'
+} from '../../cluster-client/metadata.ts'
+import { HttpError } from '../../http/http-error.ts'
+import { decodedRows } from '../../record-io/display/decoded-rows.ts'
+import { MAX_PREVIEW_BYTES, type MessagePage, messagePage } from '../topics/message-page.ts'
+import { type PageRequest, previewRows, queryOf, type ReadContext } from '../topics/page-query.ts'
+import type { Offsets } from '../topics/positions.ts'
 
 /** The records of a topic that remain to be searched. A search reads backwards from the newest record. */
 export interface SearchCursor {

@@ -4,10 +4,10 @@ import type {
   HttpRefusal,
   HttpRequest,
   HttpResponse,
-} from '../../../env/net/http.js'
-import { gunzipSync } from '../../../env/zlib.js'
-import { requireLocalHost } from '../../http/admission.js'
-import { HttpError } from '../../http/http-error.js'
+} from '../../../env/net/http.ts'
+import { gunzipSync } from '../../../env/zlib.ts'
+import { requireLocalHost } from '../../http/admission.ts'
+import { HttpError } from '../../http/http-error.ts'
 
 /** A static file of the console. */
 export interface PageFile {
@@ -57,16 +57,24 @@ export function decodeFiles(
 
 /** Serves static files under one path. */
 export class PageServer implements HttpHandler {
+  private readonly root: string
+  private readonly files: () => Promise<ReadonlyMap<string, PageFile>>
+  private readonly scriptPolicy
+
   /**
    * @param root path prefix, such as `/console`
    * @param files loads the files by name when a browser requests one
    * @param scriptPolicy the Content-Security-Policy directives for scripts and their requests
    */
   constructor(
-    private readonly root: string,
-    private readonly files: () => Promise<ReadonlyMap<string, PageFile>>,
-    private readonly scriptPolicy = "script-src 'self'; connect-src 'self'",
-  ) {}
+    root: string,
+    files: () => Promise<ReadonlyMap<string, PageFile>>,
+    scriptPolicy = "script-src 'self'; connect-src 'self'",
+  ) {
+    this.root = root
+    this.files = files
+    this.scriptPolicy = scriptPolicy
+  }
 
   admit(head: HttpHead): HttpResponse | undefined {
     try {

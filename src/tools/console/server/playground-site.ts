@@ -1,6 +1,6 @@
-import { readAsset } from '../../../env/process/assets.js'
-import { notFound } from '../../http/http-error.js'
-import { decodeFiles, type PageFile, PageServer } from './page-server.js'
+import { readAsset } from '../../../env/process/assets.ts'
+import { notFound } from '../../http/http-error.ts'
+import { decodeFiles, type PageFile, PageServer } from './page-server.ts'
 
 /**
  * The codecs are generated code, and zstd is WebAssembly. Without `connect-src`, the site cannot send requests to

@@ -1,11 +1,11 @@
-import { partitionsOf } from '../../cluster-client/metadata.js'
-import { CLEANUP_SETTINGS, stricterConfigs } from '../../embedded/seed/cleanup-settings.js'
-import { HttpError } from '../../http/http-error.js'
-import { type Route, route } from '../../http/route.js'
-import { flag, integer, list, mapOf, nullable, object, text } from '../../http/schema.js'
-import type { ConsoleContext } from '../context.js'
-import { requireSameTopic } from '../target.js'
-import { topicDetail } from './topic-views.js'
+import { partitionsOf } from '../../cluster-client/metadata.ts'
+import { CLEANUP_SETTINGS, stricterConfigs } from '../../embedded/seed/cleanup-settings.ts'
+import { HttpError } from '../../http/http-error.ts'
+import { type Route, route } from '../../http/route.ts'
+import { flag, integer, list, mapOf, nullable, object, text } from '../../http/schema.ts'
+import type { ConsoleContext } from '../context.ts'
+import { requireSameTopic } from '../target.ts'
+import { topicDetail } from './topic-views.ts'
 
 const topicId = text('The ID of the topic that the user has confirmed.')
 

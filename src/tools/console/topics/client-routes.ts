@@ -1,20 +1,20 @@
-import { WorkBudget } from '../../../env/time/scheduler.js'
-import { type GroupStart, TopicGroups } from '../../admin/inspect/topic-groups.js'
-import { fetchMetadata } from '../../cluster-client/metadata.js'
-import { HistoryView } from '../../diagnostics/diagnosis/evidence/history-view.js'
+import { WorkBudget } from '../../../env/time/scheduler.ts'
+import { type GroupStart, TopicGroups } from '../../admin/inspect/topic-groups.ts'
+import { fetchMetadata } from '../../cluster-client/metadata.ts'
+import { HistoryView } from '../../diagnostics/diagnosis/evidence/history-view.ts'
 import {
   groupLimitations,
   groupReaders,
-} from '../../diagnostics/diagnosis/topic-clients/group-readers.js'
-import { groupStarts } from '../../diagnostics/diagnosis/topic-clients/group-starts.js'
-import { mergeReaders } from '../../diagnostics/diagnosis/topic-clients/merge-readers.js'
-import type { Coverage, TopicClients } from '../../diagnostics/diagnosis/topic-clients/model.js'
+} from '../../diagnostics/diagnosis/topic-clients/group-readers.ts'
+import { groupStarts } from '../../diagnostics/diagnosis/topic-clients/group-starts.ts'
+import { mergeReaders } from '../../diagnostics/diagnosis/topic-clients/merge-readers.ts'
+import type { Coverage, TopicClients } from '../../diagnostics/diagnosis/topic-clients/model.ts'
 import {
   type RecordedClients,
   recordedClients,
-} from '../../diagnostics/diagnosis/topic-clients/recorded-clients.js'
-import { type Route, route } from '../../http/route.js'
-import type { ConsoleContext } from '../context.js'
+} from '../../diagnostics/diagnosis/topic-clients/recorded-clients.ts'
+import { type Route, route } from '../../http/route.ts'
+import type { ConsoleContext } from '../context.ts'
 
 /** Maximum number of writers, and of readers, in a row of the topic list. */
 const MAX_LISTED = 10

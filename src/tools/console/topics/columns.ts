@@ -1,14 +1,14 @@
 // The fields and headers that a table shows as columns.
 
-import { excerpt } from '../../../util/format.js'
-import { list, type Of, object, oneOf, text } from '../../http/schema.js'
-import { readableText } from '../../record-io/display/display-bytes.js'
+import { excerpt } from '../../../util/format.ts'
+import { list, type Of, object, oneOf, text } from '../../http/schema.ts'
+import { readableText } from '../../record-io/display/display-bytes.ts'
 import {
   type DecodedParts,
   matchingFields,
   type RecordData,
-} from '../../record-io/display/record-filter.js'
-import { textOf } from '../../record-io/values/operand.js'
+} from '../../record-io/display/record-filter.ts'
+import { textOf } from '../../record-io/values/operand.ts'
 
 const MAX_CELL_LENGTH = 400
 

@@ -1,14 +1,14 @@
-import { decodeCoordinatorRecord } from '../../../coordinator/runtime/record.js'
+import { decodeCoordinatorRecord } from '../../../coordinator/runtime/record.ts'
 import {
   groupRecords,
   shareStateRecords,
   transactionRecords,
-} from '../../../protocol/record-types.js'
-import { toJsonValue } from '../../http/json.js'
-import type { DisplayBytes } from '../../record-io/display/display-bytes.js'
-import type { MessageRow } from '../../record-io/display/message-row.js'
-import type { DecodedParts, RecordData } from '../../record-io/display/record-filter.js'
-import { type Deserializers, deserializeStandard } from './standard-deserializers.js'
+} from '../../../protocol/record-types.ts'
+import { toJsonValue } from '../../http/json.ts'
+import type { DisplayBytes } from '../../record-io/display/display-bytes.ts'
+import type { MessageRow } from '../../record-io/display/message-row.ts'
+import type { DecodedParts, RecordData } from '../../record-io/display/record-filter.ts'
+import { type Deserializers, deserializeStandard } from './standard-deserializers.ts'
 
 /** A key or value that was read with a standard deserializer or in the format of an internal topic. */
 export interface Deserialized {

@@ -1,7 +1,7 @@
-import { heapLimitBytes } from '../../../env/process/heap.js'
-import { isUtf8 } from '../../../env/values.js'
-import { tooLarge } from '../../http/http-error.js'
-import type { StoredRecord } from '../../record-io/display/message-row.js'
+import { heapLimitBytes } from '../../../env/process/heap.ts'
+import { isUtf8 } from '../../../env/values.ts'
+import { tooLarge } from '../../http/http-error.ts'
+import type { StoredRecord } from '../../record-io/display/message-row.ts'
 
 /** The share of the heap for the text of one response, of which several copies exist at a time. */
 const HEAP_SHARE = 1 / 8

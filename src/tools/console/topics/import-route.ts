@@ -1,11 +1,11 @@
-import { hasCode } from '../../../client/retry.js'
-import { yieldToEventLoop } from '../../../env/time/scheduler.js'
-import { ErrorCode } from '../../../protocol/errors.js'
-import { withAdvice } from '../../../util/error-message.js'
-import { shellOption } from '../../../util/shell-quote.js'
-import { type LineChunk, lineChunks } from '../../../util/text.js'
-import { badRequest, withBadRequestErrors } from '../../http/http-error.js'
-import { type Route, route } from '../../http/route.js'
+import { hasCode } from '../../../client/retry.ts'
+import { yieldToEventLoop } from '../../../env/time/scheduler.ts'
+import { ErrorCode } from '../../../protocol/errors.ts'
+import { withAdvice } from '../../../util/error-message.ts'
+import { shellOption } from '../../../util/shell-quote.ts'
+import { type LineChunk, lineChunks } from '../../../util/text.ts'
+import { badRequest, withBadRequestErrors } from '../../http/http-error.ts'
+import { type Route, route } from '../../http/route.ts'
 import {
   anyObject,
   either,
@@ -16,11 +16,11 @@ import {
   type Of,
   object,
   text,
-} from '../../http/schema.js'
-import { parseJsonLines } from '../../record-io/json/json-lines.js'
-import { MIB, UPLOAD_LIMITS } from '../../record-io/read/read-limits.js'
-import { type FileOptions, recordFile } from '../../record-io/read/record-file.js'
-import { partitionedByKey, type RecordSource } from '../../record-io/read/record-source.js'
+} from '../../http/schema.ts'
+import { parseJsonLines } from '../../record-io/json/json-lines.ts'
+import { MIB, UPLOAD_LIMITS } from '../../record-io/read/read-limits.ts'
+import { type FileOptions, recordFile } from '../../record-io/read/record-file.ts'
+import { partitionedByKey, type RecordSource } from '../../record-io/read/record-source.ts'
 import {
   checkRowOptions,
   flagOf,
@@ -28,23 +28,23 @@ import {
   ReadingError,
   ROW_OPTIONS,
   type RowOptions,
-} from '../../record-io/read/row-options.js'
+} from '../../record-io/read/row-options.ts'
 import {
   checkExportedSchemas,
   type ExportedSchema,
-} from '../../record-io/schemas/exported-schemas.js'
-import { schemaSerializer } from '../../record-io/schemas/schema-serializer.js'
-import { topicSubject } from '../../record-io/schemas/topic-schemas.js'
-import { TopicSerializers } from '../../record-io/schemas/topic-serializers.js'
-import { objectAt } from '../../record-io/values/record-seed.js'
-import { refuseExpiries } from '../../record-io/write/expiry.js'
-import { importCommand } from '../../record-io/write/import-command.js'
-import { type PreviewRecord, previewOf } from '../../record-io/write/import-preview.js'
-import { describeTarget, RecordImport } from '../../record-io/write/record-import.js'
-import type { ProducedBatch } from '../../record-io/write/topic-writer.js'
-import type { SerializerAdvice } from '../../record-io/write/validation-advice.js'
-import { RegistryError } from '../../schema-registry/registry-error.js'
-import type { ConsoleContext } from '../context.js'
+} from '../../record-io/schemas/exported-schemas.ts'
+import { schemaSerializer } from '../../record-io/schemas/schema-serializer.ts'
+import { topicSubject } from '../../record-io/schemas/topic-schemas.ts'
+import { TopicSerializers } from '../../record-io/schemas/topic-serializers.ts'
+import { objectAt } from '../../record-io/values/record-seed.ts'
+import { refuseExpiries } from '../../record-io/write/expiry.ts'
+import { importCommand } from '../../record-io/write/import-command.ts'
+import { type PreviewRecord, previewOf } from '../../record-io/write/import-preview.ts'
+import { describeTarget, RecordImport } from '../../record-io/write/record-import.ts'
+import type { ProducedBatch } from '../../record-io/write/topic-writer.ts'
+import type { SerializerAdvice } from '../../record-io/write/validation-advice.ts'
+import { RegistryError } from '../../schema-registry/registry-error.ts'
+import type { ConsoleContext } from '../context.ts'
 
 const FILE_LIMITS = { ...UPLOAD_LIMITS, fileBytes: 256 * MIB }
 const SLICE_LENGTH = 64 * 1024

@@ -1,12 +1,12 @@
 // The view of the latest value of each key. The browser holds their offsets, so the server retains nothing.
 
-import { isControl } from '../../../protocol/records/index.js'
-import type { Brokers } from '../../cluster-client/brokers.js'
-import { LatestRecords } from '../../cluster-client/consumer/latest-records.js'
-import { knownTopic, noLeaderError } from '../../cluster-client/metadata.js'
-import { badRequest } from '../../http/http-error.js'
-import { mapOf, type Of, object, text } from '../../http/schema.js'
-import { type Limits, readable } from './positions.js'
+import { isControl } from '../../../protocol/records/index.ts'
+import type { Brokers } from '../../cluster-client/brokers.ts'
+import { LatestRecords } from '../../cluster-client/consumer/latest-records.ts'
+import { knownTopic, noLeaderError } from '../../cluster-client/metadata.ts'
+import { badRequest } from '../../http/http-error.ts'
+import { mapOf, type Of, object, text } from '../../http/schema.ts'
+import { type Limits, readable } from './positions.ts'
 
 const MAX_KEYS = 100_000
 const ADVICE = 'Select one partition, or use samsa records --latest-per-key'

@@ -1,12 +1,12 @@
-import { finishesWithin } from '../../../env/time/time-limit.js'
-import { contentBytes } from '../../../protocol/records/record.js'
-import { badRequest } from '../../http/http-error.js'
+import { finishesWithin } from '../../../env/time/time-limit.ts'
+import { contentBytes } from '../../../protocol/records/record.ts'
+import { badRequest } from '../../http/http-error.ts'
 import {
   type Condition,
   type RecordFilter,
   recordFilter,
   type TypeMismatches,
-} from '../../record-io/display/record-filter.js'
+} from '../../record-io/display/record-filter.ts'
 
 const MAX_CONDITIONS = 100
 /** The limit on the paths and regular expressions of a filter, in characters and counted repetitions. */

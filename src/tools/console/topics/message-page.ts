@@ -1,25 +1,25 @@
-import type { Clock } from '../../../env/time/clock.js'
-import { ErrorCode, KafkaError } from '../../../protocol/errors.js'
-import { isControl, type SkipRecord } from '../../../protocol/records/index.js'
-import { contentBytes } from '../../../protocol/records/record.js'
-import type { Brokers } from '../../cluster-client/brokers.js'
-import { isInRange } from '../../cluster-client/consumer/time-range.js'
-import type { FindObstacle } from '../../record-io/display/filter-obstacle.js'
-import type { MessageRow, StoredRecord } from '../../record-io/display/message-row.js'
+import type { Clock } from '../../../env/time/clock.ts'
+import { ErrorCode, KafkaError } from '../../../protocol/errors.ts'
+import { isControl, type SkipRecord } from '../../../protocol/records/index.ts'
+import { contentBytes } from '../../../protocol/records/record.ts'
+import type { Brokers } from '../../cluster-client/brokers.ts'
+import { isInRange } from '../../cluster-client/consumer/time-range.ts'
+import type { FindObstacle } from '../../record-io/display/filter-obstacle.ts'
+import type { MessageRow, StoredRecord } from '../../record-io/display/message-row.ts'
 import type {
   DecodedParts,
   RecordData,
   RecordFilter,
-} from '../../record-io/display/record-filter.js'
-import type { RecordMatch } from '../../record-io/display/record-matches.js'
+} from '../../record-io/display/record-filter.ts'
+import type { RecordMatch } from '../../record-io/display/record-matches.ts'
 import {
   summarizeUntested,
   type UntestedRecord,
   type UntestedRecords,
-} from '../../record-io/display/untested-records.js'
-import { mergeByTime } from './merge-by-time.js'
-import type { PartitionReader, ReadPart } from './partition-reader.js'
-import { type Limits, type Offsets, offsetsOf, type Position, readable } from './positions.js'
+} from '../../record-io/display/untested-records.ts'
+import { mergeByTime } from './merge-by-time.ts'
+import type { PartitionReader, ReadPart } from './partition-reader.ts'
+import { type Limits, type Offsets, offsetsOf, type Position, readable } from './positions.ts'
 
 export interface PageQuery extends Limits {
   readonly topic: string
@@ -222,15 +222,27 @@ class PartitionScan<R extends Row> {
   readonly #untested = new Map<number, UntestedRecord>()
   /** The offsets of `only` at which the scan has found a record. */
   readonly #found = new Set<number>()
+  readonly reader: PartitionReader
+  private readonly from: number
+  private readonly max: number
+  private readonly query: PageQuery
+  private readonly rowOf: RowOf<R>
+  private readonly isOver: (bytes: number) => boolean
 
   constructor(
-    readonly reader: PartitionReader,
-    private readonly from: number,
-    private readonly max: number,
-    private readonly query: PageQuery,
-    private readonly rowOf: RowOf<R>,
-    private readonly isOver: (bytes: number) => boolean,
+    reader: PartitionReader,
+    from: number,
+    max: number,
+    query: PageQuery,
+    rowOf: RowOf<R>,
+    isOver: (bytes: number) => boolean,
   ) {
+    this.reader = reader
+    this.from = from
+    this.max = max
+    this.query = query
+    this.rowOf = rowOf
+    this.isOver = isOver
     this.#reached = from
   }
 

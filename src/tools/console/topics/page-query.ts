@@ -1,7 +1,7 @@
 // Converts a request for records to a query, and the records to rows.
 
-import { partitionsOf } from '../../cluster-client/metadata.js'
-import { withBadRequestErrors } from '../../http/http-error.js'
+import { partitionsOf } from '../../cluster-client/metadata.ts'
+import { withBadRequestErrors } from '../../http/http-error.ts'
 import {
   either,
   flag,
@@ -13,11 +13,11 @@ import {
   object,
   oneOf,
   text,
-} from '../../http/schema.js'
-import { byteConditionsOf, byteFilter } from '../../record-io/display/byte-filter.js'
-import { decodedParts, type EncodedRow, encodedRow } from '../../record-io/display/decoded-rows.js'
-import { obstacleFinder } from '../../record-io/display/filter-obstacle.js'
-import type { StoredRecord } from '../../record-io/display/message-row.js'
+} from '../../http/schema.ts'
+import { byteConditionsOf, byteFilter } from '../../record-io/display/byte-filter.ts'
+import { decodedParts, type EncodedRow, encodedRow } from '../../record-io/display/decoded-rows.ts'
+import { obstacleFinder } from '../../record-io/display/filter-obstacle.ts'
+import type { StoredRecord } from '../../record-io/display/message-row.ts'
 import {
   type Condition,
   type DecodedParts,
@@ -25,17 +25,17 @@ import {
   PLACES,
   type RecordData,
   TypeMismatches,
-} from '../../record-io/display/record-filter.js'
-import { matchFinder } from '../../record-io/display/record-matches.js'
-import { pathOrField } from '../../record-io/json/json-path.js'
-import { encodedData } from '../../schema-registry/decoding/framing.js'
-import type { ConsoleContext } from '../context.js'
-import { Columns, cellFinder } from './columns.js'
-import { deserialize, filteredParts, isDeserialized, withDeserialized } from './deserializers.js'
-import { ListedRecords, listedOffsets } from './latest-values.js'
-import { limitedFilter } from './limited-filter.js'
-import { MAX_PREVIEW_BYTES, type MatchedRow, type PageQuery } from './message-page.js'
-import { DESERIALIZERS, type Deserializers } from './standard-deserializers.js'
+} from '../../record-io/display/record-filter.ts'
+import { matchFinder } from '../../record-io/display/record-matches.ts'
+import { pathOrField } from '../../record-io/json/json-path.ts'
+import { encodedData } from '../../schema-registry/decoding/framing.ts'
+import type { ConsoleContext } from '../context.ts'
+import { Columns, cellFinder } from './columns.ts'
+import { deserialize, filteredParts, isDeserialized, withDeserialized } from './deserializers.ts'
+import { ListedRecords, listedOffsets } from './latest-values.ts'
+import { limitedFilter } from './limited-filter.ts'
+import { MAX_PREVIEW_BYTES, type MatchedRow, type PageQuery } from './message-page.ts'
+import { DESERIALIZERS, type Deserializers } from './standard-deserializers.ts'
 
 export type ReadContext = Pick<ConsoleContext, 'brokers' | 'schemas' | 'logger'>
 

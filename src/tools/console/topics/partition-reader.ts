@@ -1,6 +1,6 @@
-import { monotonicMs } from '../../../env/time/machine-time.js'
-import { SLICE_MS, yieldToEventLoop } from '../../../env/time/scheduler.js'
-import { ErrorCode, KafkaError } from '../../../protocol/errors.js'
+import { monotonicMs } from '../../../env/time/machine-time.ts'
+import { SLICE_MS, yieldToEventLoop } from '../../../env/time/scheduler.ts'
+import { ErrorCode, KafkaError } from '../../../protocol/errors.ts'
 import {
   batchSize,
   ControlRecordType,
@@ -12,22 +12,22 @@ import {
   producerId,
   type SkipRecord,
   shownRecords,
-} from '../../../protocol/records/index.js'
-import { contentBytes, recordsOf } from '../../../protocol/records/record.js'
-import { TooLargeError } from '../../../protocol/records/record-error.js'
-import type { Brokers } from '../../cluster-client/brokers.js'
+} from '../../../protocol/records/index.ts'
+import { contentBytes, recordsOf } from '../../../protocol/records/record.ts'
+import { TooLargeError } from '../../../protocol/records/record-error.ts'
+import type { Brokers } from '../../cluster-client/brokers.ts'
 import {
   damageError,
   type FetchedBatch,
   type OnDamage,
-} from '../../cluster-client/consumer/fetched-records.js'
-import { PartitionScan } from '../../cluster-client/consumer/partition-scan.js'
+} from '../../cluster-client/consumer/fetched-records.ts'
+import { PartitionScan } from '../../cluster-client/consumer/partition-scan.ts'
 import {
   isInRange,
   mayBeInRange,
   type TimeRange,
-} from '../../cluster-client/consumer/time-range.js'
-import type { StoredRecord, TransactionState } from '../../record-io/display/message-row.js'
+} from '../../cluster-client/consumer/time-range.ts'
+import type { StoredRecord, TransactionState } from '../../record-io/display/message-row.ts'
 
 /** Limits the data decoded per event-loop iteration. */
 const MAX_FETCH_BYTES = 1024 * 1024
@@ -74,16 +74,29 @@ export class PartitionReader {
   warning: string | undefined
   #markers: Promise<readonly Marker[]> | undefined
   #sliceEndMs = monotonicMs() + SLICE_MS
+  private readonly brokers: Brokers
+  private readonly topic: string
+  readonly partition: number
+  readonly bounds: PartitionBounds
+  private readonly queue: ReaderQueue
+  /** Selects the visited records by their timestamps. */
+  readonly times: TimeRange
 
   constructor(
-    private readonly brokers: Brokers,
-    private readonly topic: string,
-    readonly partition: number,
-    readonly bounds: PartitionBounds,
-    private readonly queue: ReaderQueue,
-    /** Selects the visited records by their timestamps. */
-    readonly times: TimeRange = {},
-  ) {}
+    brokers: Brokers,
+    topic: string,
+    partition: number,
+    bounds: PartitionBounds,
+    queue: ReaderQueue,
+    times: TimeRange = {},
+  ) {
+    this.brokers = brokers
+    this.topic = topic
+    this.partition = partition
+    this.bounds = bounds
+    this.queue = queue
+    this.times = times
+  }
 
   /**
    * Visits records in offset order.

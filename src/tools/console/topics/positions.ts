@@ -1,9 +1,9 @@
-import { ErrorCode, KafkaError } from '../../../protocol/errors.js'
-import { partitionOffsets } from '../../admin/inspect/offsets.js'
-import { type Position as PartitionPosition, resolvePosition } from '../../admin/position.js'
-import type { Brokers } from '../../cluster-client/brokers.js'
-import { type TimeRange, testedRange } from '../../cluster-client/consumer/time-range.js'
-import { PartitionReader, ReaderQueue } from './partition-reader.js'
+import { ErrorCode, KafkaError } from '../../../protocol/errors.ts'
+import { partitionOffsets } from '../../admin/inspect/offsets.ts'
+import { type Position as PartitionPosition, resolvePosition } from '../../admin/position.ts'
+import type { Brokers } from '../../cluster-client/brokers.ts'
+import { type TimeRange, testedRange } from '../../cluster-client/consumer/time-range.ts'
+import { PartitionReader, ReaderQueue } from './partition-reader.ts'
 
 /** One offset per partition. Each separates the earlier records from those at or after it. */
 export type Offsets = Readonly<Record<number, number>>

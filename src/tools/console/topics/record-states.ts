@@ -1,6 +1,6 @@
-import type { Brokers } from '../../cluster-client/brokers.js'
-import type { MessageRow, TransactionState } from '../../record-io/display/message-row.js'
-import { readable } from './positions.js'
+import type { Brokers } from '../../cluster-client/brokers.ts'
+import type { MessageRow, TransactionState } from '../../record-io/display/message-row.ts'
+import { readable } from './positions.ts'
 
 /** Identifies a record. The timestamp reveals an offset that was reused after a truncation or a reset. */
 export type RecordId = Pick<MessageRow, 'partition' | 'offset' | 'timestampMs'>

@@ -1,29 +1,29 @@
-import { systemClock } from '../../../env/time/clock.js'
-import { isInRange } from '../../cluster-client/consumer/time-range.js'
-import { partitionsOf } from '../../cluster-client/metadata.js'
-import { partitionForKey } from '../../cluster-client/partitioner.js'
-import { badRequest } from '../../http/http-error.js'
-import type { StoredRecord } from '../../record-io/display/message-row.js'
+import { systemClock } from '../../../env/time/clock.ts'
+import { isInRange } from '../../cluster-client/consumer/time-range.ts'
+import { partitionsOf } from '../../cluster-client/metadata.ts'
+import { partitionForKey } from '../../cluster-client/partitioner.ts'
+import { badRequest } from '../../http/http-error.ts'
+import type { StoredRecord } from '../../record-io/display/message-row.ts'
 import {
   mergeUntested,
   NO_UNTESTED,
   untestedWarnings,
-} from '../../record-io/display/untested-records.js'
-import type { RecordSeed } from '../../record-io/values/record-seed.js'
-import { originOf } from '../../record-io/write/dead-letter-headers.js'
-import { IdempotentProducer } from '../../record-io/write/idempotent-producer.js'
-import { prepareRecord } from '../../record-io/write/produce-records.js'
-import { planResend } from '../../record-io/write/record-resend.js'
+} from '../../record-io/display/untested-records.ts'
+import type { RecordSeed } from '../../record-io/values/record-seed.ts'
+import { originOf } from '../../record-io/write/dead-letter-headers.ts'
+import { IdempotentProducer } from '../../record-io/write/idempotent-producer.ts'
+import { prepareRecord } from '../../record-io/write/produce-records.ts'
+import { planResend } from '../../record-io/write/record-resend.ts'
 import {
   fixedPartition,
   hasAttempts,
   retryWarnings,
   type TopicCount,
-} from '../../record-io/write/resend-rules.js'
-import { ResendSelection } from '../../record-io/write/resend-selection.js'
-import type { ConsoleContext } from '../context.js'
-import { messagePage, type PageQuery, requireLeaders } from './message-page.js'
-import type { Offsets } from './positions.js'
+} from '../../record-io/write/resend-rules.ts'
+import { ResendSelection } from '../../record-io/write/resend-selection.ts'
+import type { ConsoleContext } from '../context.ts'
+import { messagePage, type PageQuery, requireLeaders } from './message-page.ts'
+import type { Offsets } from './positions.ts'
 
 /** The summary of a selection, shown for confirmation. */
 export interface ResendPreview {

@@ -1,27 +1,27 @@
-import { type Clock, pause, systemClock } from '../../../env/time/clock.js'
-import { WorkBudget } from '../../../env/time/scheduler.js'
-import { ErrorCode, KafkaError } from '../../../protocol/errors.js'
-import { isInRange } from '../../cluster-client/consumer/time-range.js'
-import { partitionsOf } from '../../cluster-client/metadata.js'
-import { badRequest, withBadRequestErrors } from '../../http/http-error.js'
-import { type Route, route } from '../../http/route.js'
-import { anyObject, flag, integer, list, number, object, text } from '../../http/schema.js'
-import { decodedRows } from '../../record-io/display/decoded-rows.js'
-import { exportedLine, exportText } from '../../record-io/display/export-lines.js'
-import type { StoredRecord } from '../../record-io/display/message-row.js'
-import { SchemaCollector } from '../../record-io/schemas/exported-schemas.js'
-import { parseWithRecords } from '../../record-io/values/exact-records.js'
-import { checkRecord, type RecordSeed } from '../../record-io/values/record-seed.js'
-import { produceRecords } from '../../record-io/write/produce-records.js'
-import type { ConsoleContext } from '../context.js'
-import { groupsOfTopic } from '../groups/overview.js'
-import { ReassignmentProbe } from '../reassignment-probe.js'
-import { searchRoutes } from '../search/routes.js'
-import { requireSameTopic, topicIdOf } from '../target.js'
-import { changeRoutes } from './change-routes.js'
-import { requireHeapForExport } from './export-limit.js'
-import { importRoutes } from './import-route.js'
-import { latestValues } from './latest-values.js'
+import { type Clock, pause, systemClock } from '../../../env/time/clock.ts'
+import { WorkBudget } from '../../../env/time/scheduler.ts'
+import { ErrorCode, KafkaError } from '../../../protocol/errors.ts'
+import { isInRange } from '../../cluster-client/consumer/time-range.ts'
+import { partitionsOf } from '../../cluster-client/metadata.ts'
+import { badRequest, withBadRequestErrors } from '../../http/http-error.ts'
+import { type Route, route } from '../../http/route.ts'
+import { anyObject, flag, integer, list, number, object, text } from '../../http/schema.ts'
+import { decodedRows } from '../../record-io/display/decoded-rows.ts'
+import { exportedLine, exportText } from '../../record-io/display/export-lines.ts'
+import type { StoredRecord } from '../../record-io/display/message-row.ts'
+import { SchemaCollector } from '../../record-io/schemas/exported-schemas.ts'
+import { parseWithRecords } from '../../record-io/values/exact-records.ts'
+import { checkRecord, type RecordSeed } from '../../record-io/values/record-seed.ts'
+import { produceRecords } from '../../record-io/write/produce-records.ts'
+import type { ConsoleContext } from '../context.ts'
+import { groupsOfTopic } from '../groups/overview.ts'
+import { ReassignmentProbe } from '../reassignment-probe.ts'
+import { searchRoutes } from '../search/routes.ts'
+import { requireSameTopic, topicIdOf } from '../target.ts'
+import { changeRoutes } from './change-routes.ts'
+import { requireHeapForExport } from './export-limit.ts'
+import { importRoutes } from './import-route.ts'
+import { latestValues } from './latest-values.ts'
 import {
   MAX_PREVIEW_BYTES,
   type MessagePage,
@@ -29,7 +29,7 @@ import {
   type Row,
   requireLeaders,
   startOfLast,
-} from './message-page.js'
+} from './message-page.ts'
 import {
   DeserializerNames,
   displayedRow,
@@ -40,11 +40,11 @@ import {
   previewRows,
   queryOf,
   Selection,
-} from './page-query.js'
-import { readable } from './positions.js'
-import { recordStates } from './record-states.js'
-import { planEdited, resendConfirmed, selectForResend } from './resend.js'
-import { topicDetail, topicsOverview } from './topic-views.js'
+} from './page-query.ts'
+import { readable } from './positions.ts'
+import { recordStates } from './record-states.ts'
+import { planEdited, resendConfirmed, selectForResend } from './resend.ts'
+import { topicDetail, topicsOverview } from './topic-views.ts'
 
 /** Maximum for "last N messages". */
 const MAX_LAST = 10_000

@@ -1,33 +1,33 @@
-import { ConfigResourceType } from '../../../metadata/config/resource.js'
+import { ConfigResourceType } from '../../../metadata/config/resource.ts'
 import {
   DescribeLogDirsRequest,
   DescribeLogDirsResponse,
-} from '../../../protocol/schema/describe-log-dirs.js'
-import { configSourceName, describeConfigs } from '../../admin/configs.js'
-import { minIsrOf } from '../../admin/inspect/min-isr.js'
+} from '../../../protocol/schema/describe-log-dirs.ts'
+import { configSourceName, describeConfigs } from '../../admin/configs.ts'
+import { minIsrOf } from '../../admin/inspect/min-isr.ts'
 import {
   broadcast,
   type PartitionIndexes,
   PartitionMap,
   partitionOffsets,
-} from '../../admin/inspect/offsets.js'
-import type { Brokers } from '../../cluster-client/brokers.js'
-import { fetchMetadata, requireKnown, type TopicMetadata } from '../../cluster-client/metadata.js'
+} from '../../admin/inspect/offsets.ts'
+import type { Brokers } from '../../cluster-client/brokers.ts'
+import { fetchMetadata, requireKnown, type TopicMetadata } from '../../cluster-client/metadata.ts'
 import {
   hasInternalName,
   isTopicPattern,
   matchesTopicPattern,
   splitTopicList,
-} from '../../cluster-client/topic-selection.js'
-import { describeRows } from '../describe-rows.js'
-import type { FindReassignments } from '../reassignment-probe.js'
+} from '../../cluster-client/topic-selection.ts'
+import { describeRows } from '../describe-rows.ts'
+import type { FindReassignments } from '../reassignment-probe.ts'
 import {
   isBelowMinIsr,
   isUnderReplicated,
   type ReplicaChanges,
   replicaChanges,
   replicationFactor,
-} from '../replication.js'
+} from '../replication.ts'
 
 const DESCRIBE_LOG_DIRS_VERSION = 4
 /** Default number of topics per response. */

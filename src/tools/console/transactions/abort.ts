@@ -1,6 +1,6 @@
-import { ErrorCode, KafkaError } from '../../../protocol/errors.js'
-import type { Admin } from '../../admin/admin.js'
-import type { ActiveProducer } from '../../diagnostics/diagnosis/evidence/transactions.js'
+import { ErrorCode, KafkaError } from '../../../protocol/errors.ts'
+import type { Admin } from '../../admin/admin.ts'
+import type { ActiveProducer } from '../../diagnostics/diagnosis/evidence/transactions.ts'
 
 /**
  * Bumps the producer epoch of a transactional ID, as a new producer with that ID would. This aborts any open

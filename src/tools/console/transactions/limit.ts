@@ -1,8 +1,8 @@
-import type { TransactionView } from '../../admin/views.js'
+import type { TransactionView } from '../../admin/views.ts'
 import type {
   ActiveProducer,
   TransactionsOverview,
-} from '../../diagnostics/diagnosis/evidence/transactions.js'
+} from '../../diagnostics/diagnosis/evidence/transactions.ts'
 
 /** Maximum length of each list in a response. */
 export const MAX_LISTED = 200

@@ -1,11 +1,11 @@
-import { ErrorCode, KafkaError } from '../../../protocol/errors.js'
-import { transactionsOverview } from '../../diagnostics/diagnosis/evidence/transactions.js'
-import { type Route, route } from '../../http/route.js'
-import { integer, object, text } from '../../http/schema.js'
-import type { ConsoleContext } from '../context.js'
-import { targetChanged } from '../target.js'
-import { abortOpenTransaction, fenceProducer } from './abort.js'
-import { type LimitedOverview, limitOverview } from './limit.js'
+import { ErrorCode, KafkaError } from '../../../protocol/errors.ts'
+import { transactionsOverview } from '../../diagnostics/diagnosis/evidence/transactions.ts'
+import { type Route, route } from '../../http/route.ts'
+import { integer, object, text } from '../../http/schema.ts'
+import type { ConsoleContext } from '../context.ts'
+import { targetChanged } from '../target.ts'
+import { abortOpenTransaction, fenceProducer } from './abort.ts'
+import { type LimitedOverview, limitOverview } from './limit.ts'
 
 export interface TransactionsState extends LimitedOverview {
   readonly nowMs: number

@@ -8,16 +8,17 @@ export const OUTCOME_UNKNOWN = 'OUTCOME_UNKNOWN'
 export class ApiError extends Error {
   /** The lines of the message that give a remedy. */
   advice: readonly string[] = []
+  readonly code: string
+  readonly status
+  /** Unix time in ms of the earlier result that is still displayed, if any. */
+  readonly staleSinceMs: number | undefined
 
   /** @param code Kafka error name or server error code; `UNREACHABLE` or `OUTCOME_UNKNOWN` if there was no response */
-  constructor(
-    readonly code: string,
-    message: string,
-    readonly status = 0,
-    /** Unix time in ms of the earlier result that is still displayed, if any. */
-    readonly staleSinceMs?: number,
-  ) {
+  constructor(code: string, message: string, status = 0, staleSinceMs?: number) {
     super(message)
+    this.code = code
+    this.status = status
+    this.staleSinceMs = staleSinceMs
     this.name = 'ApiError'
   }
 }

@@ -1,12 +1,12 @@
 import { useEffect } from 'preact/hooks'
-import type { About } from '../about.js'
-import { get, useQuery } from './api.js'
-import { Confirmations } from './components/confirm-button.js'
-import { Pending } from './components/display.js'
-import { ClusterFaults } from './faults/cluster-faults.js'
-import { useCapture } from './inspector/capture.js'
-import { linkTo, useLocation } from './location.js'
-import { type Page, pages, sections } from './pages.js'
+import type { About } from '../about.ts'
+import { get, useQuery } from './api.ts'
+import { Confirmations } from './components/confirm-button.tsx'
+import { Pending } from './components/display.tsx'
+import { ClusterFaults } from './faults/cluster-faults.tsx'
+import { useCapture } from './inspector/capture.tsx'
+import { linkTo, useLocation } from './location.ts'
+import { type Page, pages, sections } from './pages.ts'
 
 /** Interval of the check that the broker is still reachable, which also reports the cluster's faults. */
 const POLL_MS = 1000

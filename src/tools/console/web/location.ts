@@ -1,5 +1,5 @@
 import { useLayoutEffect, useState } from 'preact/hooks'
-import type { About } from '../about.js'
+import type { About } from '../about.ts'
 
 /** A parsed URL fragment: `#/topics/orders?partition=2` is `{ page: 'topics', path: ['orders'], … }`. */
 export interface ConsoleLocation {

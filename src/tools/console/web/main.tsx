@@ -1,6 +1,6 @@
 import { render } from 'preact'
-import { App } from './app.js'
-import { escapeRenderedText } from './rendered-text.js'
+import { App } from './app.tsx'
+import { escapeRenderedText } from './rendered-text.ts'
 
 escapeRenderedText()
 render(<App />, document.getElementById('app')!)

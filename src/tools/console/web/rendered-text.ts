@@ -1,5 +1,5 @@
 import { type ComponentChildren, options } from 'preact'
-import { escapeBidiControls } from '../../../util/bidi.js'
+import { escapeBidiControls } from '../../../util/bidi.ts'
 
 /**
  * Makes bidirectional control characters visible in all rendered text. Any name or record can contain them,

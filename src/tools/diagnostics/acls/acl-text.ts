@@ -1,6 +1,6 @@
 // Formats ACLs for a project file and for `kafka-acls`.
 
-import { isPrintable, shellOption } from '../../../util/shell-quote.js'
+import { isPrintable, shellOption } from '../../../util/shell-quote.ts'
 
 /** The operations that a principal is allowed on one name or prefix, with the names of Kafka's enums. */
 export interface AclGrant {

@@ -1,11 +1,11 @@
 // Reduces the permissions that one principal has used to the fewest ACLs that allow them.
 
-import { WILDCARD_RESOURCE } from '../../../metadata/acl-index.js'
-import { isTopicName } from '../../../metadata/topic-name.js'
-import { IMPLIED_BY } from '../../../security/acl/standard-authorizer.js'
-import { AclOperation, type Permission, ResourceType } from '../../../security/authorizer.js'
-import { groupBy } from '../../../util/group-by.js'
-import { type NamePrefix, type PrefixReason, variableNames } from './variable-names.js'
+import { WILDCARD_RESOURCE } from '../../../metadata/acl-index.ts'
+import { isTopicName } from '../../../metadata/topic-name.ts'
+import { IMPLIED_BY } from '../../../security/acl/standard-authorizer.ts'
+import { AclOperation, type Permission, ResourceType } from '../../../security/authorizer.ts'
+import { groupBy } from '../../../util/group-by.ts'
+import { type NamePrefix, type PrefixReason, variableNames } from './variable-names.ts'
 
 /** The operations to allow on one name or prefix. */
 export interface LeastAcl<P extends Permission> {

@@ -1,7 +1,7 @@
 // Finds the names that change between starts of a service, which only a prefixed ACL can allow.
 
-import { ResourceType } from '../../../security/authorizer.js'
-import { groupBy } from '../../../util/group-by.js'
+import { ResourceType } from '../../../security/authorizer.ts'
+import { groupBy } from '../../../util/group-by.ts'
 
 /** Why a rule is a prefix. */
 export type PrefixReason = 'random' | 'numbered' | 'streams'

@@ -1,13 +1,13 @@
-import { ANONYMOUS } from '../../../network/handler.js'
+import { ANONYMOUS } from '../../../network/handler.ts'
 import {
   AclOperation,
   type Permission,
   type ResourceType,
   type Subject,
   THIS_NODE,
-} from '../../../security/authorizer.js'
-import { PROBE_PREFIX } from '../../admin/inspect/coordinators.js'
-import { isBrokerClientId } from '../../capture/inter-broker.js'
+} from '../../../security/authorizer.ts'
+import { PROBE_PREFIX } from '../../admin/inspect/coordinators.ts'
+import { isBrokerClientId } from '../../capture/inter-broker.ts'
 
 /** Maximum number of recorded resources. One that several clients use counts for each of them. */
 export const MAX_RESOURCES = 20_000

@@ -1,5 +1,5 @@
-import type { Clock } from '../../../env/time/clock.js'
-import type { MetadataDelta } from '../../../metadata/delta.js'
+import type { Clock } from '../../../env/time/clock.ts'
+import type { MetadataDelta } from '../../../metadata/delta.ts'
 import {
   CLOSE_CONNECTION,
   type HandlerResponse,
@@ -7,45 +7,45 @@ import {
   type Peer,
   PooledResponse,
   type RequestContext,
-} from '../../../network/handler.js'
-import type { RefusalCode } from '../../../network/refusal-code.js'
-import type { RequestObserver } from '../../../network/request-observer.js'
-import { ApiKey, apiName } from '../../../protocol/api-keys.js'
-import { errorName } from '../../../protocol/errors.js'
-import { fetchingReplica } from '../../../protocol/fetch-replica.js'
-import type { ApiVersionsResponse } from '../../../protocol/schema/api-versions.js'
-import type { DeleteTopicsResponse } from '../../../protocol/schema/delete-topics.js'
-import type { EndTxnRequest } from '../../../protocol/schema/end-txn.js'
-import type { FetchRequest, FetchResponse } from '../../../protocol/schema/fetch.js'
-import type { InitProducerIdRequest } from '../../../protocol/schema/init-producer-id.js'
-import type { MetadataResponse } from '../../../protocol/schema/metadata.js'
-import type { ProduceRequest, ProduceResponse } from '../../../protocol/schema/produce.js'
-import type { ShareFetchResponse } from '../../../protocol/schema/share-fetch.js'
-import { partitionName } from '../../../protocol/topic-partition.js'
-import type { DecisionObserver } from '../../../security/acl/observed-authorizer.js'
+} from '../../../network/handler.ts'
+import type { RefusalCode } from '../../../network/refusal-code.ts'
+import type { RequestObserver } from '../../../network/request-observer.ts'
+import { ApiKey, apiName } from '../../../protocol/api-keys.ts'
+import { errorName } from '../../../protocol/errors.ts'
+import { fetchingReplica } from '../../../protocol/fetch-replica.ts'
+import type { ApiVersionsResponse } from '../../../protocol/schema/api-versions.ts'
+import type { DeleteTopicsResponse } from '../../../protocol/schema/delete-topics.ts'
+import type { EndTxnRequest } from '../../../protocol/schema/end-txn.ts'
+import type { FetchRequest, FetchResponse } from '../../../protocol/schema/fetch.ts'
+import type { InitProducerIdRequest } from '../../../protocol/schema/init-producer-id.ts'
+import type { MetadataResponse } from '../../../protocol/schema/metadata.ts'
+import type { ProduceRequest, ProduceResponse } from '../../../protocol/schema/produce.ts'
+import type { ShareFetchResponse } from '../../../protocol/schema/share-fetch.ts'
+import { partitionName } from '../../../protocol/topic-partition.ts'
+import type { DecisionObserver } from '../../../security/acl/observed-authorizer.ts'
 import type {
   AclOperation,
   Permission,
   ResourceType,
   Subject,
-} from '../../../security/authorizer.js'
-import { PROBE_PREFIX } from '../../admin/inspect/coordinators.js'
-import { isBrokerApi, isBrokerClientId } from '../../capture/inter-broker.js'
-import { AccessHistory } from './access-history.js'
-import { bounded, evictOldest } from './bounds.js'
-import { ConnectionHistory } from './connection-history.js'
-import { DiscardedWrites } from './discarded-writes.js'
-import { type FailureEvent, failuresIn, hasError, RecentFailures } from './failures.js'
+} from '../../../security/authorizer.ts'
+import { PROBE_PREFIX } from '../../admin/inspect/coordinators.ts'
+import { isBrokerApi, isBrokerClientId } from '../../capture/inter-broker.ts'
+import { AccessHistory } from './access-history.ts'
+import { bounded, evictOldest } from './bounds.ts'
+import { ConnectionHistory } from './connection-history.ts'
+import { DiscardedWrites } from './discarded-writes.ts'
+import { type FailureEvent, failuresIn, hasError, RecentFailures } from './failures.ts'
 import {
   DEFAULT_TRACKING,
   FetchSessions,
   type FetchTracker,
   type FetchTracking,
   type TopicLookup,
-} from './fetch-tracker.js'
-import { MemberHistories } from './member-history.js'
-import { RegistryHistory } from './registry-history.js'
-import { type RejectedBatch, RejectedWrites } from './rejected-writes.js'
+} from './fetch-tracker.ts'
+import { MemberHistories } from './member-history.ts'
+import { RegistryHistory } from './registry-history.ts'
+import { type RejectedBatch, RejectedWrites } from './rejected-writes.ts'
 
 /** Maximum number of closed connections of consumers, of producers, and of other clients. */
 export const MAX_CLOSED = 200
@@ -96,18 +96,28 @@ export class ClientHistory implements RequestObserver, DecisionObserver {
   readonly #closedReaders = new Set<ConnectionHistory>()
   readonly #closedWriters = new Set<ConnectionHistory>()
   readonly #closedOthers = new Set<ConnectionHistory>()
+  readonly nodeId: number
+  private readonly clock: Clock
+  readonly mayReadLogs: () => boolean
+  private readonly findTopic: TopicLookup
+  private readonly controllerListeners: readonly string[]
 
   /**
    * @param clock the pacing clock
    * @param mayReadLogs returns false while a read could fire an injected disk fault
    */
   constructor(
-    readonly nodeId: number,
-    private readonly clock: Clock,
-    readonly mayReadLogs: () => boolean = () => true,
-    private readonly findTopic: TopicLookup = () => undefined,
-    private readonly controllerListeners: readonly string[] = [],
+    nodeId: number,
+    clock: Clock,
+    mayReadLogs: () => boolean = () => true,
+    findTopic: TopicLookup = () => undefined,
+    controllerListeners: readonly string[] = [],
   ) {
+    this.nodeId = nodeId
+    this.clock = clock
+    this.mayReadLogs = mayReadLogs
+    this.findTopic = findTopic
+    this.controllerListeners = controllerListeners
     this.origin = { event: 'start', atMs: clock.monotonicMs() }
   }
 

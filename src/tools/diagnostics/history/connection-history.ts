@@ -4,13 +4,13 @@ import {
   magic,
   maxTimestamp,
   recordsCount,
-} from '../../../protocol/records/batch.js'
-import type { FetchRequest, FetchResponse } from '../../../protocol/schema/fetch.js'
-import type { ShareFetchResponse } from '../../../protocol/schema/share-fetch.js'
-import { bounded, evictOldest } from './bounds.js'
-import { FetchTracker, type FetchTracking } from './fetch-tracker.js'
-import { LookupHistory } from './lookup-history.js'
-import { NEVER, type ReadHistory } from './read-history.js'
+} from '../../../protocol/records/batch.ts'
+import type { FetchRequest, FetchResponse } from '../../../protocol/schema/fetch.ts'
+import type { ShareFetchResponse } from '../../../protocol/schema/share-fetch.ts'
+import { bounded, evictOldest } from './bounds.ts'
+import { FetchTracker, type FetchTracking } from './fetch-tracker.ts'
+import { LookupHistory } from './lookup-history.ts'
+import { NEVER, type ReadHistory } from './read-history.ts'
 
 /** Maximum number of a connection's produced topics, groups and members. */
 const MAX_NAMES = 100
@@ -88,12 +88,14 @@ export class ConnectionHistory {
   maxThrottleMs = 0
   predatesReset = false
   #hasEvictedTopic = false
+  readonly broker: number
+  readonly address: string
+  readonly openedMs: number
 
-  constructor(
-    readonly broker: number,
-    readonly address: string,
-    readonly openedMs: number,
-  ) {
+  constructor(broker: number, address: string, openedMs: number) {
+    this.broker = broker
+    this.address = address
+    this.openedMs = openedMs
     this.lastMs = openedMs
   }
 

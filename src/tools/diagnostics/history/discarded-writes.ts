@@ -1,8 +1,8 @@
-import type { DuplicateBatch } from '../../../network/handler.js'
-import { recordsCount } from '../../../protocol/records/batch.js'
-import type { TopicPartition } from '../../../protocol/topic-partition.js'
-import { evictOldest } from './bounds.js'
-import type { ConnectionHistory } from './connection-history.js'
+import type { DuplicateBatch } from '../../../network/handler.ts'
+import { recordsCount } from '../../../protocol/records/batch.ts'
+import type { TopicPartition } from '../../../protocol/topic-partition.ts'
+import { evictOldest } from './bounds.ts'
+import type { ConnectionHistory } from './connection-history.ts'
 
 /** Maximum number of discarded batches that a broker retains. The oldest are evicted. */
 const MAX_WRITES = 1000
@@ -22,8 +22,11 @@ export class DiscardedWrites {
   #all = new Map<string, DiscardedWrite>()
   #pendingBytes = 0
   #compared: Promise<void> = Promise.resolve()
+  private readonly mayReadLogs: () => boolean
 
-  constructor(private readonly mayReadLogs: () => boolean) {}
+  constructor(mayReadLogs: () => boolean) {
+    this.mayReadLogs = mayReadLogs
+  }
 
   /** Waits for the pending comparisons. Oldest first. */
   async all(): Promise<readonly DiscardedWrite[]> {

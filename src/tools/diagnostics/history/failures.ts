@@ -1,22 +1,22 @@
-import type { Rejection, RequestContext } from '../../../network/handler.js'
-import type { RefusalCode } from '../../../network/refusal-code.js'
-import { type ApiName, apiName } from '../../../protocol/api-keys.js'
-import { type ErrorName, errorName } from '../../../protocol/errors.js'
-import { fetchingReplica } from '../../../protocol/fetch-replica.js'
-import { isMemoryFull } from '../../../protocol/memory-full.js'
+import type { Rejection, RequestContext } from '../../../network/handler.ts'
+import type { RefusalCode } from '../../../network/refusal-code.ts'
+import { type ApiName, apiName } from '../../../protocol/api-keys.ts'
+import { type ErrorName, errorName } from '../../../protocol/errors.ts'
+import { fetchingReplica } from '../../../protocol/fetch-replica.ts'
+import { isMemoryFull } from '../../../protocol/memory-full.ts'
 import {
   HEADER_SIZE,
   producerEpoch,
   producerId,
   recordsCount,
-} from '../../../protocol/records/batch.js'
-import type { FetchRequest } from '../../../protocol/schema/fetch.js'
-import type { ProduceRequest } from '../../../protocol/schema/produce.js'
-import { type Permission, ResourceType } from '../../../security/authorizer.js'
-import { isExpectedError } from '../../capture/routine.js'
-import { bounded, evictOldest } from './bounds.js'
-import type { ConnectionHistory } from './connection-history.js'
-import type { TopicLookup } from './fetch-tracker.js'
+} from '../../../protocol/records/batch.ts'
+import type { FetchRequest } from '../../../protocol/schema/fetch.ts'
+import type { ProduceRequest } from '../../../protocol/schema/produce.ts'
+import { type Permission, ResourceType } from '../../../security/authorizer.ts'
+import { isExpectedError } from '../../capture/routine.ts'
+import { bounded, evictOldest } from './bounds.ts'
+import type { ConnectionHistory } from './connection-history.ts'
+import type { TopicLookup } from './fetch-tracker.ts'
 
 export const MAX_FAILURES = 100
 /** Maximum number of errors that are recorded from one response. */

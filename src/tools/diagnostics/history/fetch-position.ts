@@ -35,16 +35,19 @@ export class FetchPosition {
   /** Oldest first. */
   runs: FetchRun[] = []
   #current: FetchRun | undefined
+  topic: string
+  readonly partition: number
+  readonly firstAt: number
 
   /**
    * @param topic a name or an id, depending on the version of the latest request
    * @param firstAt the time of the first fetch
    */
-  constructor(
-    public topic: string,
-    readonly partition: number,
-    readonly firstAt: number,
-  ) {}
+  constructor(topic: string, partition: number, firstAt: number) {
+    this.topic = topic
+    this.partition = partition
+    this.firstAt = firstAt
+  }
 
   requested(offset: number, { now, lastJoin }: RequestOrder): void {
     this.offset = offset

@@ -1,8 +1,8 @@
-import { ZERO_UUID } from '../../../protocol/codec/index.js'
-import type { FetchRequest, FetchResponse } from '../../../protocol/schema/fetch.js'
-import { bounded, evictOldest } from './bounds.js'
-import { FetchPosition, type RequestOrder } from './fetch-position.js'
-import { ReadHistory } from './read-history.js'
+import { ZERO_UUID } from '../../../protocol/codec/index.ts'
+import type { FetchRequest, FetchResponse } from '../../../protocol/schema/fetch.ts'
+import { bounded, evictOldest } from './bounds.ts'
+import { FetchPosition, type RequestOrder } from './fetch-position.ts'
+import { ReadHistory } from './read-history.ts'
 
 /** The default size of the broker's session cache. */
 const MAX_SESSIONS = 1000

@@ -1,18 +1,18 @@
-import { ApiKey } from '../../../protocol/api-keys.js'
-import { decodeSubscribedTopics } from '../../../protocol/consumer-protocol.js'
-import type { ConsumerGroupHeartbeatRequest } from '../../../protocol/schema/consumer-group-heartbeat.js'
-import type { FindCoordinatorRequest } from '../../../protocol/schema/find-coordinator.js'
-import type { JoinGroupRequest } from '../../../protocol/schema/join-group.js'
+import { ApiKey } from '../../../protocol/api-keys.ts'
+import { decodeSubscribedTopics } from '../../../protocol/consumer-protocol.ts'
+import type { ConsumerGroupHeartbeatRequest } from '../../../protocol/schema/consumer-group-heartbeat.ts'
+import type { FindCoordinatorRequest } from '../../../protocol/schema/find-coordinator.ts'
+import type { JoinGroupRequest } from '../../../protocol/schema/join-group.ts'
 import type {
   ListOffsetsRequest,
   ListOffsetsResponse,
-} from '../../../protocol/schema/list-offsets.js'
-import type { MetadataRequest } from '../../../protocol/schema/metadata.js'
-import type { OffsetCommitRequest } from '../../../protocol/schema/offset-commit.js'
-import type { OffsetFetchResponse } from '../../../protocol/schema/offset-fetch.js'
-import { partitionName, type TopicPartition } from '../../../protocol/topic-partition.js'
-import { EARLIEST, LATEST } from '../../cluster-client/list-offsets.js'
-import { bounded } from './bounds.js'
+} from '../../../protocol/schema/list-offsets.ts'
+import type { MetadataRequest } from '../../../protocol/schema/metadata.ts'
+import type { OffsetCommitRequest } from '../../../protocol/schema/offset-commit.ts'
+import type { OffsetFetchResponse } from '../../../protocol/schema/offset-fetch.ts'
+import { partitionName, type TopicPartition } from '../../../protocol/topic-partition.ts'
+import { EARLIEST, LATEST } from '../../cluster-client/list-offsets.ts'
+import { bounded } from './bounds.ts'
 
 /** Further topics, groups and offsets of a connection are not recorded. */
 const MAX_TOPICS = 50

@@ -1,17 +1,17 @@
-import { ApiKey } from '../../../protocol/api-keys.js'
-import { decodeAssignment, decodeSubscribedTopics } from '../../../protocol/consumer-protocol.js'
+import { ApiKey } from '../../../protocol/api-keys.ts'
+import { decodeAssignment, decodeSubscribedTopics } from '../../../protocol/consumer-protocol.ts'
 import type {
   ConsumerGroupHeartbeatRequest,
   ConsumerGroupHeartbeatResponse,
-} from '../../../protocol/schema/consumer-group-heartbeat.js'
-import type { JoinGroupRequest, JoinGroupResponse } from '../../../protocol/schema/join-group.js'
-import type { LeaveGroupRequest } from '../../../protocol/schema/leave-group.js'
-import type { OffsetCommitRequest } from '../../../protocol/schema/offset-commit.js'
-import type { SyncGroupResponse } from '../../../protocol/schema/sync-group.js'
-import type { TopicPartition } from '../../../protocol/topic-partition.js'
-import { bounded, evictOldest } from './bounds.js'
-import type { ConnectionHistory } from './connection-history.js'
-import { NEVER } from './read-history.js'
+} from '../../../protocol/schema/consumer-group-heartbeat.ts'
+import type { JoinGroupRequest, JoinGroupResponse } from '../../../protocol/schema/join-group.ts'
+import type { LeaveGroupRequest } from '../../../protocol/schema/leave-group.ts'
+import type { OffsetCommitRequest } from '../../../protocol/schema/offset-commit.ts'
+import type { SyncGroupResponse } from '../../../protocol/schema/sync-group.ts'
+import type { TopicPartition } from '../../../protocol/topic-partition.ts'
+import { bounded, evictOldest } from './bounds.ts'
+import type { ConnectionHistory } from './connection-history.ts'
+import { NEVER } from './read-history.ts'
 
 const MAX_MEMBERS = 500
 const MAX_DEPARTED = 200

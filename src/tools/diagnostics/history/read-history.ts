@@ -1,7 +1,7 @@
-import { ErrorCode } from '../../../protocol/errors.js'
-import type { FetchPosition } from './fetch-position.js'
-import type { FetchedPartition } from './sent-records.js'
-import { summarizeRecords } from './sent-records.js'
+import { ErrorCode } from '../../../protocol/errors.ts'
+import type { FetchPosition } from './fetch-position.ts'
+import type { FetchedPartition } from './sent-records.ts'
+import { summarizeRecords } from './sent-records.ts'
 
 /** The value of an offset or a time before its event. */
 export const NEVER = -1
@@ -53,8 +53,11 @@ export class ReadHistory {
   #retriedMs = NEVER
   /** The time of the last retry that was followed by one at a higher offset. */
   #passedRetryMs = NEVER
+  position: FetchPosition
 
-  constructor(public position: FetchPosition) {}
+  constructor(position: FetchPosition) {
+    this.position = position
+  }
 
   /** A name or an id, depending on the version of the request. */
   get topic(): string {

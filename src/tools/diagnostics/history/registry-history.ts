@@ -1,5 +1,5 @@
-import type { Permission } from '../../../security/authorizer.js'
-import { bounded, evictOldest } from './bounds.js'
+import type { Permission } from '../../../security/authorizer.ts'
+import { bounded, evictOldest } from './bounds.ts'
 
 export const MAX_REGISTRY_FAILURES = 100
 
@@ -41,8 +41,11 @@ export class RegistryHistory {
   /** The time of the latest request, with any result. */
   lastMs = Number.NEGATIVE_INFINITY
   readonly #failures = new Map<string, RegistryFailure>()
+  private readonly nowMs: () => number
 
-  constructor(private readonly nowMs: () => number) {}
+  constructor(nowMs: () => number) {
+    this.nowMs = nowMs
+  }
 
   get failures(): readonly RegistryFailure[] {
     return [...this.#failures.values()]

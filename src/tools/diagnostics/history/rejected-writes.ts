@@ -1,10 +1,10 @@
-import { isRetriableCode, KafkaError } from '../../../protocol/errors.js'
-import { MAGIC_V2, magic, nextBatch, recordsCount } from '../../../protocol/records/batch.js'
-import { crc32c } from '../../../protocol/records/crc32c.js'
-import { contentBytes, type LogRecord, recordsOf } from '../../../protocol/records/record.js'
-import type { TopicPartition } from '../../../protocol/topic-partition.js'
-import { bounded, evictOldest } from './bounds.js'
-import type { ConnectionHistory } from './connection-history.js'
+import { isRetriableCode, KafkaError } from '../../../protocol/errors.ts'
+import { MAGIC_V2, magic, nextBatch, recordsCount } from '../../../protocol/records/batch.ts'
+import { crc32c } from '../../../protocol/records/crc32c.ts'
+import { contentBytes, type LogRecord, recordsOf } from '../../../protocol/records/record.ts'
+import type { TopicPartition } from '../../../protocol/topic-partition.ts'
+import { bounded, evictOldest } from './bounds.ts'
+import type { ConnectionHistory } from './connection-history.ts'
 
 /** Maximum number of rejected batches that a broker retains. The oldest are evicted. */
 const MAX_WRITES = 100

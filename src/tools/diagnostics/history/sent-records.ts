@@ -7,11 +7,11 @@ import {
   magic,
   nextOffset,
   recordsCount,
-} from '../../../protocol/records/batch.js'
-import { nextMessage } from '../../../protocol/records/legacy/message.js'
-import { RecordRegion } from '../../../protocol/records/record-region.js'
-import type { FetchResponse } from '../../../protocol/schema/fetch.js'
-import { AbortedTransactions } from '../../cluster-client/consumer/aborted-transactions.js'
+} from '../../../protocol/records/batch.ts'
+import { nextMessage } from '../../../protocol/records/legacy/message.ts'
+import { RecordRegion } from '../../../protocol/records/record-region.ts'
+import type { FetchResponse } from '../../../protocol/schema/fetch.ts'
+import { AbortedTransactions } from '../../cluster-client/consumer/aborted-transactions.ts'
 
 export type FetchedPartition = FetchResponse['responses'][number]['partitions'][number]
 

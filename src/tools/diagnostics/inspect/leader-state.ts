@@ -1,8 +1,8 @@
-import { OFFSETS_TOPIC } from '../../../coordinator/group/offsets-topic.js'
-import { TRANSACTION_STATE_TOPIC } from '../../../coordinator/transaction/transaction-config.js'
-import { type Clock, pause } from '../../../env/time/clock.js'
-import { ErrorCode, KafkaError } from '../../../protocol/errors.js'
-import type { LocalBrokers } from '../local-broker.js'
+import { OFFSETS_TOPIC } from '../../../coordinator/group/offsets-topic.ts'
+import { TRANSACTION_STATE_TOPIC } from '../../../coordinator/transaction/transaction-config.ts'
+import { type Clock, pause } from '../../../env/time/clock.ts'
+import { ErrorCode, KafkaError } from '../../../protocol/errors.ts'
+import type { LocalBrokers } from '../local-broker.ts'
 
 /** A new leader needs one fetch from each in-sync follower, and cannot recover below min.insync.replicas. */
 const RECOVERY_TIMEOUT_MS = 5000

@@ -1,12 +1,12 @@
-import type { BrokerServices } from '../../../broker/services.js'
-import type { ShareProgress } from '../../../broker/share/in-flight-records.js'
-import { RecordState } from '../../../broker/share/run-list.js'
-import type { TopicIdPartition } from '../../../broker/share/share-partitions.js'
-import { type Clock, toWallTime } from '../../../env/time/clock.js'
-import { byTopicPartition, partitionName } from '../../../protocol/topic-partition.js'
-import { lagAt } from '../../admin/inspect/lag.js'
-import { shareOffsets } from '../../admin/inspect/share-groups.js'
-import { withHeapLimit } from '../../admin/inspect/topic-records.js'
+import type { BrokerServices } from '../../../broker/services.ts'
+import type { ShareProgress } from '../../../broker/share/in-flight-records.ts'
+import { RecordState } from '../../../broker/share/run-list.ts'
+import type { TopicIdPartition } from '../../../broker/share/share-partitions.ts'
+import { type Clock, toWallTime } from '../../../env/time/clock.ts'
+import { byTopicPartition, partitionName } from '../../../protocol/topic-partition.ts'
+import { lagAt } from '../../admin/inspect/lag.ts'
+import { shareOffsets } from '../../admin/inspect/share-groups.ts'
+import { withHeapLimit } from '../../admin/inspect/topic-records.ts'
 import type {
   GroupDescription,
   GroupOffsetView,
@@ -14,10 +14,10 @@ import type {
   ShareRecordQuery,
   ShareRecordState,
   ShareRecordView,
-} from '../../admin/views.js'
-import type { LocalBrokers } from '../local-broker.js'
-import type { CompleteRun, ShareHistory } from '../share-history.js'
-import { InspectedTopic } from './topics.js'
+} from '../../admin/views.ts'
+import type { LocalBrokers } from '../local-broker.ts'
+import type { CompleteRun, ShareHistory } from '../share-history.ts'
+import { InspectedTopic } from './topics.ts'
 
 const STATES: Readonly<Record<RecordState, ShareRecordState>> = {
   [RecordState.AVAILABLE]: 'available',
@@ -81,12 +81,16 @@ export async function sharedPartitions(
 
 /** Reports the delivery state of share group records on the brokers in this process. */
 export class ShareDeliveries {
-  constructor(
-    private readonly running: () => LocalBrokers,
-    private readonly history: ShareHistory,
-    /** The pacing clock. */
-    private readonly clock: Clock,
-  ) {}
+  private readonly running: () => LocalBrokers
+  private readonly history: ShareHistory
+  /** The pacing clock. */
+  private readonly clock: Clock
+
+  constructor(running: () => LocalBrokers, history: ShareHistory, clock: Clock) {
+    this.running = running
+    this.history = history
+    this.clock = clock
+  }
 
   partitions(group: GroupDescription): Promise<readonly SharedPartition[]> {
     return sharedPartitions(this.running(), group)

@@ -1,19 +1,19 @@
-import type { Clock } from '../../../env/time/clock.js'
-import { type NumericQuery, TopicRecords } from '../../admin/inspect/topic-records.js'
-import type { PartitionView, RecordView, TopicView } from '../../admin/views.js'
-import type { LocalBrokers } from '../local-broker.js'
-import { leaderState } from './leader-state.js'
+import type { Clock } from '../../../env/time/clock.ts'
+import { type NumericQuery, TopicRecords } from '../../admin/inspect/topic-records.ts'
+import type { PartitionView, RecordView, TopicView } from '../../admin/views.ts'
+import type { LocalBrokers } from '../local-broker.ts'
+import { leaderState } from './leader-state.ts'
 
 /** A topic on the brokers in this process. */
 export class InspectedTopic implements TopicView {
   readonly #records: TopicRecords
+  readonly name: string
+  private readonly running: () => LocalBrokers
 
   /** @param clock the pacing clock */
-  constructor(
-    readonly name: string,
-    private readonly running: () => LocalBrokers,
-    clock: Clock,
-  ) {
+  constructor(name: string, running: () => LocalBrokers, clock: Clock) {
+    this.name = name
+    this.running = running
     this.#records = new TopicRecords(
       { name, partitions: (only) => this.selectPartitions(only) },
       running,

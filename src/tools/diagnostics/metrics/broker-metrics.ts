@@ -1,19 +1,19 @@
-import type { PushedSeries } from '../../../broker/telemetry/pushed-metrics.js'
-import { cpuSeconds, memoryInUse } from '../../../env/net/host.js'
-import type { Clock } from '../../../env/time/clock.js'
-import { EventLoopDelay } from '../../../env/time/event-loop-delay.js'
-import { NO_LEADER } from '../../../metadata/topic.js'
-import { KafkaError } from '../../../protocol/errors.js'
-import type { Log } from '../../../storage/log/log.js'
-import { listGroups } from '../../admin/groups.js'
-import { coordinatedBy } from '../../admin/inspect/transactions.js'
-import type { LocalBroker } from '../local-broker.js'
-import { groupMetrics } from './group-metrics.js'
-import { type Labels, PrometheusText } from './prometheus-text.js'
-import { quotaMetrics } from './quota-metrics.js'
-import { replicaMetrics } from './replica-metrics.js'
-import { RequestMetrics, type TopicTraffic } from './request-metrics.js'
-import { shareMetrics } from './share-metrics.js'
+import type { PushedSeries } from '../../../broker/telemetry/pushed-metrics.ts'
+import { cpuSeconds, memoryInUse } from '../../../env/net/host.ts'
+import type { Clock } from '../../../env/time/clock.ts'
+import { EventLoopDelay } from '../../../env/time/event-loop-delay.ts'
+import { NO_LEADER } from '../../../metadata/topic.ts'
+import { KafkaError } from '../../../protocol/errors.ts'
+import type { Log } from '../../../storage/log/log.ts'
+import { listGroups } from '../../admin/groups.ts'
+import { coordinatedBy } from '../../admin/inspect/transactions.ts'
+import type { LocalBroker } from '../local-broker.ts'
+import { groupMetrics } from './group-metrics.ts'
+import { type Labels, PrometheusText } from './prometheus-text.ts'
+import { quotaMetrics } from './quota-metrics.ts'
+import { replicaMetrics } from './replica-metrics.ts'
+import { RequestMetrics, type TopicTraffic } from './request-metrics.ts'
+import { shareMetrics } from './share-metrics.ts'
 
 /** The quantiles of Kafka's histograms. */
 const QUANTILES = [0.5, 0.75, 0.95, 0.98, 0.99, 0.999]
@@ -43,6 +43,8 @@ type Samples = (readonly [labels: Labels, value: number])[]
  */
 export class BrokerMetrics {
   readonly requests: RequestMetrics
+  private readonly running: () => LocalBroker
+  private readonly loopDelay: EventLoopDelay
 
   /**
    * @param running called for each scrape, because the broker may restart
@@ -51,11 +53,13 @@ export class BrokerMetrics {
    * @param topicName resolves a topic id; also called while the broker stops
    */
   constructor(
-    private readonly running: () => LocalBroker,
+    running: () => LocalBroker,
     clock: Clock,
-    private readonly loopDelay: EventLoopDelay,
+    loopDelay: EventLoopDelay,
     topicName: (id: string) => string | undefined,
   ) {
+    this.running = running
+    this.loopDelay = loopDelay
     this.requests = new RequestMetrics(clock, topicName)
   }
 

@@ -1,5 +1,5 @@
-import type { ListedGroup } from '../../admin/groups.js'
-import type { PrometheusText } from './prometheus-text.js'
+import type { ListedGroup } from '../../admin/groups.ts'
+import type { PrometheusText } from './prometheus-text.ts'
 
 const CLASSIC_STATES = ['PreparingRebalance', 'CompletingRebalance', 'Stable', 'Dead', 'Empty']
 /** Kafka's state names for the group types with server-side assignment. */

@@ -1,6 +1,6 @@
-import type { ClientQuotas } from '../../../security/quota/client-quotas.js'
-import type { QuotaUsage } from '../../../security/quota/rate-quota.js'
-import type { PrometheusText } from './prometheus-text.js'
+import type { ClientQuotas } from '../../../security/quota/client-quotas.ts'
+import type { QuotaUsage } from '../../../security/quota/rate-quota.ts'
+import type { PrometheusText } from './prometheus-text.ts'
 
 /** Adds quota usage. An empty user or client id label stands for any. */
 export function quotaMetrics(text: PrometheusText, quotas: ClientQuotas): void {

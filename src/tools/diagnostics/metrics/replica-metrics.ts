@@ -1,5 +1,5 @@
-import type { BrokerServices } from '../../../broker/services.js'
-import type { PrometheusText } from './prometheus-text.js'
+import type { BrokerServices } from '../../../broker/services.ts'
+import type { PrometheusText } from './prometheus-text.ts'
 
 export type ReplicaServices = Pick<BrokerServices, 'nodeId' | 'metadata' | 'logs' | 'replicas'>
 

@@ -1,4 +1,4 @@
-import type { Clock } from '../../../env/time/clock.js'
+import type { Clock } from '../../../env/time/clock.ts'
 import {
   CLOSE_CONNECTION,
   type HandlerResponse,
@@ -6,21 +6,21 @@ import {
   type Peer,
   PooledResponse,
   type RequestContext,
-} from '../../../network/handler.js'
+} from '../../../network/handler.ts'
 import type {
   Exchange,
   Proceed,
   RequestInterceptor,
   SentResponse,
-} from '../../../network/interceptor.js'
-import { ApiKey, apiName } from '../../../protocol/api-keys.js'
-import { ErrorCode } from '../../../protocol/errors.js'
-import { fetchingReplica } from '../../../protocol/fetch-replica.js'
-import { batchesOf, MAGIC_V2, magic, recordsCount } from '../../../protocol/records/index.js'
-import type { FetchRequest, FetchResponse } from '../../../protocol/schema/fetch.js'
-import type { ProduceRequest, ProduceResponse } from '../../../protocol/schema/produce.js'
-import { errorsIn } from '../../cluster-client/response-errors.js'
-import { Histogram } from './histogram.js'
+} from '../../../network/interceptor.ts'
+import { ApiKey, apiName } from '../../../protocol/api-keys.ts'
+import { ErrorCode } from '../../../protocol/errors.ts'
+import { fetchingReplica } from '../../../protocol/fetch-replica.ts'
+import { batchesOf, MAGIC_V2, magic, recordsCount } from '../../../protocol/records/index.ts'
+import type { FetchRequest, FetchResponse } from '../../../protocol/schema/fetch.ts'
+import type { ProduceRequest, ProduceResponse } from '../../../protocol/schema/produce.ts'
+import { errorsIn } from '../../cluster-client/response-errors.ts'
+import { Histogram } from './histogram.ts'
 
 const NO_ERROR = 'NONE'
 /** Limit on per-topic counters. The totals include all topics. */
@@ -56,15 +56,17 @@ export class RequestMetrics implements RequestInterceptor {
   readonly connections = new Map<string, number>()
   readonly #peers = new WeakSet<Peer>()
   readonly #arrivals = new WeakMap<RequestContext, number>()
+  private readonly clock: Clock
+  private readonly topicName: (id: string) => string | undefined
 
   /**
    * @param clock the system clock
    * @param topicName resolves a topic id
    */
-  constructor(
-    private readonly clock: Clock,
-    private readonly topicName: (id: string) => string | undefined,
-  ) {}
+  constructor(clock: Clock, topicName: (id: string) => string | undefined) {
+    this.clock = clock
+    this.topicName = topicName
+  }
 
   intercept(
     { context }: Exchange,

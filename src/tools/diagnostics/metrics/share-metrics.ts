@@ -1,7 +1,7 @@
-import type { BrokerServices } from '../../../broker/services.js'
-import { AcknowledgeType } from '../../../broker/share/in-flight-records.js'
-import type { SharePartition } from '../../../broker/share/share-partition.js'
-import type { Labels, PrometheusText } from './prometheus-text.js'
+import type { BrokerServices } from '../../../broker/services.ts'
+import { AcknowledgeType } from '../../../broker/share/in-flight-records.ts'
+import type { SharePartition } from '../../../broker/share/share-partition.ts'
+import type { Labels, PrometheusText } from './prometheus-text.ts'
 
 /** Kafka's label values. */
 const ACK_TYPES = {

@@ -1,4 +1,4 @@
-import { evictOldest } from '../history/bounds.js'
+import { evictOldest } from '../history/bounds.ts'
 
 const MAX_CLIENT_IDS = 10_000
 /** Maximum number of groups that are remembered for one client id. */

@@ -1,15 +1,15 @@
-import type { Peer } from '../../../network/handler.js'
-import type { Exchange } from '../../../network/interceptor.js'
-import { ApiKey } from '../../../protocol/api-keys.js'
-import type { OffsetCommitRequest } from '../../../protocol/schema/offset-commit.js'
+import type { Peer } from '../../../network/handler.ts'
+import type { Exchange } from '../../../network/interceptor.ts'
+import { ApiKey } from '../../../protocol/api-keys.ts'
+import type { OffsetCommitRequest } from '../../../protocol/schema/offset-commit.ts'
 import type {
   OffsetFetchRequest,
   OffsetFetchResponse,
-} from '../../../protocol/schema/offset-fetch.js'
-import type { MemberIdentity } from '../attribution.js'
-import type { DeliveryEvidence } from './delivery-evidence.js'
-import { type FetchWatch, type GroupClient, type Reader, readersAmong } from './fetch-watch.js'
-import type { WatchedPartition } from './watched-connection.js'
+} from '../../../protocol/schema/offset-fetch.ts'
+import type { MemberIdentity } from '../attribution.ts'
+import type { DeliveryEvidence } from './delivery-evidence.ts'
+import { type FetchWatch, type GroupClient, type Reader, readersAmong } from './fetch-watch.ts'
+import type { WatchedPartition } from './watched-connection.ts'
 
 /** A topic of an OffsetCommit request or an OffsetFetch response. */
 interface TopicOffsets {
@@ -26,11 +26,13 @@ interface TopicOffsets {
 export class CommitClassifier {
   /** The connections on which a consumer without a member id has committed. */
   readonly #committers = new WeakSet<Peer>()
+  private readonly watch: FetchWatch
+  private readonly evidence: DeliveryEvidence
 
-  constructor(
-    private readonly watch: FetchWatch,
-    private readonly evidence: DeliveryEvidence,
-  ) {}
+  constructor(watch: FetchWatch, evidence: DeliveryEvidence) {
+    this.watch = watch
+    this.evidence = evidence
+  }
 
   commit({ context, request }: Exchange): void {
     const { groupId, memberId, topics } = request as OffsetCommitRequest

@@ -1,13 +1,13 @@
-import type { TopicImage } from '../../../metadata/topic.js'
-import { evictOldest } from '../history/bounds.js'
-import type { FetchWatch } from './fetch-watch.js'
-import { KeptPositions } from './kept-positions.js'
+import type { TopicImage } from '../../../metadata/topic.ts'
+import { evictOldest } from '../history/bounds.ts'
+import type { FetchWatch } from './fetch-watch.ts'
+import { KeptPositions } from './kept-positions.ts'
 import {
   partitionKey,
   type WatchedConnection,
   type WatchedPartition,
-} from './watched-connection.js'
-import { type Commits, WatchedGroup } from './watched-group.js'
+} from './watched-connection.ts'
+import { type Commits, WatchedGroup } from './watched-group.ts'
 
 /** Maximum numbers of tracked groups, closed connections and deleted topics. The oldest are evicted. */
 const MAX_GROUPS = 1000
@@ -24,12 +24,13 @@ export class DeliveryEvidence {
   /** The names of deleted topics, by id. */
   readonly #deleted = new Map<string, string>()
   readonly kept: KeptPositions
+  private readonly watch: FetchWatch
+  readonly findTopic: (topic: string) => TopicImage | undefined
 
   /** @param findTopic looks up a topic by its name or id */
-  constructor(
-    private readonly watch: FetchWatch,
-    readonly findTopic: (topic: string) => TopicImage | undefined,
-  ) {
+  constructor(watch: FetchWatch, findTopic: (topic: string) => TopicImage | undefined) {
+    this.watch = watch
+    this.findTopic = findTopic
     this.kept = new KeptPositions(watch)
     watch.onClose = (connection) => this.#retain(connection)
   }

@@ -1,23 +1,23 @@
-import { PooledResponse } from '../../../network/handler.js'
+import { PooledResponse } from '../../../network/handler.ts'
 import type {
   Exchange,
   Proceed,
   RequestInterceptor,
   SentResponse,
-} from '../../../network/interceptor.js'
-import { ApiKey, apiName } from '../../../protocol/api-keys.js'
-import type { ConsumerGroupHeartbeatResponse } from '../../../protocol/schema/consumer-group-heartbeat.js'
+} from '../../../network/interceptor.ts'
+import { ApiKey, apiName } from '../../../protocol/api-keys.ts'
+import type { ConsumerGroupHeartbeatResponse } from '../../../protocol/schema/consumer-group-heartbeat.ts'
 import type {
   OffsetCommitRequest,
   OffsetCommitResponse,
-} from '../../../protocol/schema/offset-commit.js'
-import type { ShareFetchResponse } from '../../../protocol/schema/share-fetch.js'
-import { MEMBERSHIP_APIS } from '../attribution.js'
-import { CommitClassifier } from './commit-classifier.js'
-import type { DeliveryEvidence } from './delivery-evidence.js'
-import { type FetchWatch, type Reader, readersAmong } from './fetch-watch.js'
-import { partitionKey, type WatchedPartition } from './watched-connection.js'
-import type { ChosenOffsets } from './watched-group.js'
+} from '../../../protocol/schema/offset-commit.ts'
+import type { ShareFetchResponse } from '../../../protocol/schema/share-fetch.ts'
+import { MEMBERSHIP_APIS } from '../attribution.ts'
+import { CommitClassifier } from './commit-classifier.ts'
+import type { DeliveryEvidence } from './delivery-evidence.ts'
+import { type FetchWatch, type Reader, readersAmong } from './fetch-watch.ts'
+import { partitionKey, type WatchedPartition } from './watched-connection.ts'
+import type { ChosenOffsets } from './watched-group.ts'
 
 export interface Offsets {
   readonly from: number
@@ -44,11 +44,12 @@ export class DeliveryWatch implements RequestInterceptor {
   /** Whether a member has sent a request. The start of a test clears it. */
   hasSeenMembers = false
   readonly #classifier: CommitClassifier
+  private readonly watch: FetchWatch
+  readonly evidence: DeliveryEvidence
 
-  constructor(
-    private readonly watch: FetchWatch,
-    readonly evidence: DeliveryEvidence,
-  ) {
+  constructor(watch: FetchWatch, evidence: DeliveryEvidence) {
+    this.watch = watch
+    this.evidence = evidence
     this.#classifier = new CommitClassifier(watch, evidence)
   }
 

@@ -1,24 +1,24 @@
-import type { Clock } from '../../../env/time/clock.js'
-import type { HandlerResponse, Peer, RequestContext } from '../../../network/handler.js'
+import type { Clock } from '../../../env/time/clock.ts'
+import type { HandlerResponse, Peer, RequestContext } from '../../../network/handler.ts'
 import type {
   Exchange,
   Proceed,
   RequestInterceptor,
   SentResponse,
-} from '../../../network/interceptor.js'
-import { ApiKey } from '../../../protocol/api-keys.js'
-import { DecodeError } from '../../../protocol/codec/index.js'
-import { decodeAssignment, decodeSubscribedTopics } from '../../../protocol/consumer-protocol.js'
+} from '../../../network/interceptor.ts'
+import { ApiKey } from '../../../protocol/api-keys.ts'
+import { DecodeError } from '../../../protocol/codec/index.ts'
+import { decodeAssignment, decodeSubscribedTopics } from '../../../protocol/consumer-protocol.ts'
 import type {
   ConsumerGroupHeartbeatRequest,
   ConsumerGroupHeartbeatResponse,
-} from '../../../protocol/schema/consumer-group-heartbeat.js'
-import type { FindCoordinatorRequest } from '../../../protocol/schema/find-coordinator.js'
-import type { JoinGroupRequest } from '../../../protocol/schema/join-group.js'
-import type { LeaveGroupRequest } from '../../../protocol/schema/leave-group.js'
-import type { OffsetFetchRequest } from '../../../protocol/schema/offset-fetch.js'
-import type { StreamsGroupHeartbeatRequest } from '../../../protocol/schema/streams-group-heartbeat.js'
-import type { SyncGroupRequest, SyncGroupResponse } from '../../../protocol/schema/sync-group.js'
+} from '../../../protocol/schema/consumer-group-heartbeat.ts'
+import type { FindCoordinatorRequest } from '../../../protocol/schema/find-coordinator.ts'
+import type { JoinGroupRequest } from '../../../protocol/schema/join-group.ts'
+import type { LeaveGroupRequest } from '../../../protocol/schema/leave-group.ts'
+import type { OffsetFetchRequest } from '../../../protocol/schema/offset-fetch.ts'
+import type { StreamsGroupHeartbeatRequest } from '../../../protocol/schema/streams-group-heartbeat.ts'
+import type { SyncGroupRequest, SyncGroupResponse } from '../../../protocol/schema/sync-group.ts'
 import {
   attribute,
   type Candidate,
@@ -26,18 +26,18 @@ import {
   mayBelongTo,
   openingOf,
   type Senders,
-} from '../attribution.js'
-import { evictOldest } from '../history/bounds.js'
-import type { FetchPosition } from '../history/fetch-position.js'
-import type { FetchTracker } from '../history/fetch-tracker.js'
-import { ClientIds } from './client-ids.js'
+} from '../attribution.ts'
+import { evictOldest } from '../history/bounds.ts'
+import type { FetchPosition } from '../history/fetch-position.ts'
+import type { FetchTracker } from '../history/fetch-tracker.ts'
+import { ClientIds } from './client-ids.ts'
 import {
   type Joining,
   type Moment,
   partitionKey,
   WatchedConnection,
   type WatchedPartition,
-} from './watched-connection.js'
+} from './watched-connection.ts'
 
 type HeartbeatRequest = ConsumerGroupHeartbeatRequest | StreamsGroupHeartbeatRequest
 
@@ -89,8 +89,11 @@ export class FetchWatch implements RequestInterceptor {
   readonly #closed: WatchedConnection[] = []
   /** By member id. */
   readonly #joins = new Map<string, Join>()
+  readonly options: FetchWatchOptions
 
-  constructor(readonly options: FetchWatchOptions) {}
+  constructor(options: FetchWatchOptions) {
+    this.options = options
+  }
 
   intercept(
     exchange: Exchange,

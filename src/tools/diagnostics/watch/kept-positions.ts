@@ -1,7 +1,7 @@
-import { evictOldest } from '../history/bounds.js'
-import type { TopicIdentity } from '../history/fetch-tracker.js'
-import type { FetchWatch, GroupClient } from './fetch-watch.js'
-import type { WatchedConnection, WatchedPartition } from './watched-connection.js'
+import { evictOldest } from '../history/bounds.ts'
+import type { TopicIdentity } from '../history/fetch-tracker.ts'
+import type { FetchWatch, GroupClient } from './fetch-watch.ts'
+import type { WatchedConnection, WatchedPartition } from './watched-connection.ts'
 
 /** Maximum number of remembered topics. The oldest are evicted. */
 const MAX_TOPICS = 1000
@@ -20,8 +20,11 @@ interface KeptPosition {
 export class KeptPositions {
   /** By topic name. */
   readonly #positions = new Map<string, readonly KeptPosition[]>()
+  private readonly watch: FetchWatch
 
-  constructor(private readonly watch: FetchWatch) {}
+  constructor(watch: FetchWatch) {
+    this.watch = watch
+  }
 
   record(topic: TopicIdentity, connections: readonly WatchedConnection[]): void {
     const at = this.watch.now

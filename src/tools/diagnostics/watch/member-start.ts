@@ -1,16 +1,16 @@
 // Finds a member's first fetch of a partition. Until then, a consumer without a committed offset may still look up
 // the log end offset, and skip earlier records.
 
-import type { MemberIdentity } from '../attribution.js'
-import type { FetchRun } from '../history/fetch-position.js'
+import type { MemberIdentity } from '../attribution.ts'
+import type { FetchRun } from '../history/fetch-position.ts'
 import {
   type FetchWatch,
   type Join,
   type Reader,
   readersAmong,
   UNDECIDED_MS,
-} from './fetch-watch.js'
-import type { WatchedConnection, WatchedPartition } from './watched-connection.js'
+} from './fetch-watch.ts'
+import type { WatchedConnection, WatchedPartition } from './watched-connection.ts'
 
 /** A connection's first fetch after a join. */
 interface Start extends Reader {

@@ -1,14 +1,14 @@
-import type { Peer } from '../../../network/handler.js'
-import { ZERO_UUID } from '../../../protocol/codec/index.js'
-import type { OffsetFetchRequest } from '../../../protocol/schema/offset-fetch.js'
+import type { Peer } from '../../../network/handler.ts'
+import { ZERO_UUID } from '../../../protocol/codec/index.ts'
+import type { OffsetFetchRequest } from '../../../protocol/schema/offset-fetch.ts'
 import {
   type Candidate,
   type FetchingConnection,
   mayBelongTo,
   type Opening,
-} from '../attribution.js'
-import type { FetchPosition } from '../history/fetch-position.js'
-import type { FetchTracker } from '../history/fetch-tracker.js'
+} from '../attribution.ts'
+import type { FetchPosition } from '../history/fetch-position.ts'
+import type { FetchTracker } from '../history/fetch-tracker.ts'
 
 /** A partition, whose topic Fetch requests identify by name or by id. */
 export interface WatchedPartition {
@@ -63,15 +63,26 @@ export class WatchedConnection implements FetchingConnection, Opening {
   /** When its member last completed a rejoin after a reset. */
   rejoined: Moment = { at: 0, atMs: 0 }
   closedAt: number | undefined
+  readonly peer: Peer
+  readonly broker: number
+  readonly clientId: string
+  readonly firstSeen: number
+  readonly fetches: FetchTracker
 
   /** @param clientId empty for a null id, as in the description of a group */
   constructor(
-    readonly peer: Peer,
-    readonly broker: number,
-    readonly clientId: string,
-    readonly firstSeen: number,
-    readonly fetches: FetchTracker,
-  ) {}
+    peer: Peer,
+    broker: number,
+    clientId: string,
+    firstSeen: number,
+    fetches: FetchTracker,
+  ) {
+    this.peer = peer
+    this.broker = broker
+    this.clientId = clientId
+    this.firstSeen = firstSeen
+    this.fetches = fetches
+  }
 
   get isOpen(): boolean {
     return this.closedAt === undefined && !this.peer.hasEnded

@@ -1,6 +1,6 @@
-import { evictOldest } from '../history/bounds.js'
-import type { FetchPosition, FetchRun } from '../history/fetch-position.js'
-import { partitionKey, type WatchedPartition } from './watched-connection.js'
+import { evictOldest } from '../history/bounds.ts'
+import type { FetchPosition, FetchRun } from '../history/fetch-position.ts'
+import { partitionKey, type WatchedPartition } from './watched-connection.ts'
 
 const MAX_CLIENT_IDS = 1000
 

@@ -1,13 +1,13 @@
-import { ConfigResourceType } from '../../../metadata/config/resource.js'
-import { Admin } from '../../admin/admin.js'
-import { groupIds } from '../../admin/inspect/groups.js'
-import type { ClientHistory } from '../../diagnostics/history/client-history.js'
-import type { RequestJournal } from '../../diagnostics/journal.js'
-import type { LocalBrokers } from '../../diagnostics/local-broker.js'
-import type { ShareHistory } from '../../diagnostics/share-history.js'
-import type { DeliveryWatch } from '../../diagnostics/watch/delivery-watch.js'
-import { SCHEMAS_TOPIC } from '../../schema-registry/model.js'
-import type { SchemaRegistry } from '../../schema-registry/registry.js'
+import { ConfigResourceType } from '../../../metadata/config/resource.ts'
+import { Admin } from '../../admin/admin.ts'
+import { groupIds } from '../../admin/inspect/groups.ts'
+import type { ClientHistory } from '../../diagnostics/history/client-history.ts'
+import type { RequestJournal } from '../../diagnostics/journal.ts'
+import type { LocalBrokers } from '../../diagnostics/local-broker.ts'
+import type { ShareHistory } from '../../diagnostics/share-history.ts'
+import type { DeliveryWatch } from '../../diagnostics/watch/delivery-watch.ts'
+import { SCHEMAS_TOPIC } from '../../schema-registry/model.ts'
+import type { SchemaRegistry } from '../../schema-registry/registry.ts'
 import {
   type Baseline,
   imageOfSeeds,
@@ -17,46 +17,46 @@ import {
   type ScratchLoader,
   type SeededImage,
   tooLarge,
-} from '../contents/baseline.js'
-import { capture, recordBytes, resourceConfigs, unlessOffline } from '../contents/capture.js'
+} from '../contents/baseline.ts'
+import { capture, recordBytes, resourceConfigs, unlessOffline } from '../contents/capture.ts'
 import {
   fingerprintOf,
   readResetFingerprint,
   resetFingerprint,
   writeResetFingerprint,
-} from '../contents/fingerprint.js'
-import { type InstallMode, install } from '../contents/install.js'
-import type { CloneTarget } from '../contents/load-clone.js'
+} from '../contents/fingerprint.ts'
+import { type InstallMode, install } from '../contents/install.ts'
+import type { CloneTarget } from '../contents/load-clone.ts'
 import {
   type Replacement,
   replace,
   rollBackInterrupted,
   type UndoState,
   unchangedError,
-} from '../contents/replace.js'
-import { RestoreError } from '../contents/restore-error.js'
-import { FileUndo, MemoryUndo, type UndoStore } from '../contents/undo.js'
+} from '../contents/replace.ts'
+import { RestoreError } from '../contents/restore-error.ts'
+import { FileUndo, MemoryUndo, type UndoStore } from '../contents/undo.ts'
 import {
   appendWhole,
   hasAllBrokers,
   loadWhole,
   removeUnfinishedLoad,
-} from '../contents/unfinished-load.js'
-import type { RequestGate } from '../faults/request-gate.js'
-import type { StrictProfile } from '../faults/strict/strict-profile.js'
-import { EMPTY_IMAGE, groupIdsOf, type Image } from '../image/image.js'
-import { type BrokerSnapshot, requireSnapshot, toSnapshot } from '../image/snapshot.js'
-import type { MovableClocks } from '../nodes/broker-clock.js'
-import { cancelRollback, contentDirectories } from '../nodes/content-files.js'
-import type { RemovedMembers } from '../nodes/removed-members.js'
-import type { ServerFaults } from '../nodes/server-faults.js'
-import type { CleanupHold } from '../seed/cleanup-hold.js'
-import { withClonesFirst, withoutClonedSettings } from '../seed/clone-precedence.js'
-import { type ClonedSeed, isClone, type LoadedSeed } from '../seed/loaded-seed.js'
-import { SeedLoader, type SeedLoaderOptions } from '../seed/seed-loader.js'
-import { type RecordRun, TransactionWriter } from '../seed/seed-transactions.js'
-import type { ResetOptions } from './running-broker.js'
-import { TestRecords } from './test-records.js'
+} from '../contents/unfinished-load.ts'
+import type { RequestGate } from '../faults/request-gate.ts'
+import type { StrictProfile } from '../faults/strict/strict-profile.ts'
+import { EMPTY_IMAGE, groupIdsOf, type Image } from '../image/image.ts'
+import { type BrokerSnapshot, requireSnapshot, toSnapshot } from '../image/snapshot.ts'
+import type { MovableClocks } from '../nodes/broker-clock.ts'
+import { cancelRollback, contentDirectories } from '../nodes/content-files.ts'
+import type { RemovedMembers } from '../nodes/removed-members.ts'
+import type { ServerFaults } from '../nodes/server-faults.ts'
+import type { CleanupHold } from '../seed/cleanup-hold.ts'
+import { withClonesFirst, withoutClonedSettings } from '../seed/clone-precedence.ts'
+import { type ClonedSeed, isClone, type LoadedSeed } from '../seed/loaded-seed.ts'
+import { SeedLoader, type SeedLoaderOptions } from '../seed/seed-loader.ts'
+import { type RecordRun, TransactionWriter } from '../seed/seed-transactions.ts'
+import type { ResetOptions } from './running-broker.ts'
+import { TestRecords } from './test-records.ts'
 
 const UNDO_DISABLED =
   'Nothing to undo: undo requires a directory or a control API. Take a snapshot() before the reset instead'
@@ -129,8 +129,10 @@ export class BrokerContent {
   #discardedTopics: readonly string[] = []
   /** The reset that removes a finished test's data, which must not become part of a later seed. */
   #dueReset: ResetOptions | undefined
+  private readonly options: BrokerContentOptions
 
-  constructor(private readonly options: BrokerContentOptions) {
+  constructor(options: BrokerContentOptions) {
+    this.options = options
     this.#admin = new Admin(options.running)
     this.records = new TestRecords(options.running, options.topics)
     this.#undo = options.isInMemory ? new MemoryUndo() : new FileUndo(options.running)
@@ -214,7 +216,7 @@ export class BrokerContent {
     const { seeds, warnings } = withClonesFirst(given)
     const apply: ApplySeeds = async (loader) => {
       for (const clone of seeds.filter(isClone)) {
-        await (await import('../contents/load-clone.js')).loadStartupClone(target, clone)
+        await (await import('../contents/load-clone.ts')).loadStartupClone(target, clone)
       }
       return [...warnings, ...(await loader.begin(seeds))]
     }
@@ -304,7 +306,7 @@ export class BrokerContent {
 
   /** A clone is the initial state, so the earlier seeds are loaded again after it if they are in its way. */
   async #addClone(seed: ClonedSeed): Promise<readonly string[]> {
-    const { addClone, findConflict } = await import('../contents/load-clone.js')
+    const { addClone, findConflict } = await import('../contents/load-clone.ts')
     const { running, topics } = this.options
     const target = this.#target()
     const earlier = await this.#onlySeeds()

@@ -4,14 +4,14 @@ import {
   checkIdentity,
   type Login,
   type SaslMechanism,
-} from '../nodes/security/client-access.js'
+} from '../nodes/security/client-access.ts'
 import {
   type ClientTlsOptions,
   javaSecurity,
   librdkafkaSecurity,
   nodeTls,
-} from '../nodes/security/client-settings.js'
-import { type KafkajsLogEntry, kafkajsLog } from './kafkajs-log.js'
+} from '../nodes/security/client-settings.ts'
+import { type KafkajsLogEntry, kafkajsLog } from './kafkajs-log.ts'
 
 /** Options for kafkajs: `new Kafka(broker.clients.kafkajs())`. */
 export interface KafkajsOptions {

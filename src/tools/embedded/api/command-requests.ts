@@ -1,17 +1,17 @@
 // The requests of samsa's commands are the test's own actions, like the calls of the test API.
 
-import type { Logger } from '../../../env/logger.js'
-import { RequestDispatcher } from '../../../network/dispatcher.js'
-import type { Exchange, RequestInterceptor } from '../../../network/interceptor.js'
-import { ApiKey } from '../../../protocol/api-keys.js'
-import type { FetchRequest } from '../../../protocol/schema/fetch.js'
-import type { OffsetCommitRequest } from '../../../protocol/schema/offset-commit.js'
-import type { ProduceRequest } from '../../../protocol/schema/produce.js'
-import type { LocalBroker } from '../../diagnostics/local-broker.js'
-import type { DeliveryWatch } from '../../diagnostics/watch/delivery-watch.js'
-import { SCHEMAS_TOPIC } from '../../schema-registry/model.js'
-import type { RequestGate } from '../faults/request-gate.js'
-import { pendingCommits } from '../nodes/pending-commits.js'
+import type { Logger } from '../../../env/logger.ts'
+import { RequestDispatcher } from '../../../network/dispatcher.ts'
+import type { Exchange, RequestInterceptor } from '../../../network/interceptor.ts'
+import { ApiKey } from '../../../protocol/api-keys.ts'
+import type { FetchRequest } from '../../../protocol/schema/fetch.ts'
+import type { OffsetCommitRequest } from '../../../protocol/schema/offset-commit.ts'
+import type { ProduceRequest } from '../../../protocol/schema/produce.ts'
+import type { LocalBroker } from '../../diagnostics/local-broker.ts'
+import type { DeliveryWatch } from '../../diagnostics/watch/delivery-watch.ts'
+import { SCHEMAS_TOPIC } from '../../schema-registry/model.ts'
+import type { RequestGate } from '../faults/request-gate.ts'
+import { pendingCommits } from '../nodes/pending-commits.ts'
 
 export interface CommandRequestsOptions {
   readonly gate: RequestGate
@@ -24,8 +24,11 @@ export interface CommandRequestsOptions {
 /** Serves commands without faults, quotas, the journal and the client history. */
 export class CommandRequests {
   readonly #dispatchers = new WeakMap<LocalBroker, RequestDispatcher>()
+  private readonly options: CommandRequestsOptions
 
-  constructor(private readonly options: CommandRequestsOptions) {}
+  constructor(options: CommandRequestsOptions) {
+    this.options = options
+  }
 
   /** Returns the encoded response, or undefined if the broker would close the connection. */
   exchange(broker: LocalBroker, frame: Buffer): Promise<Buffer | undefined> {

@@ -1,8 +1,8 @@
-import type { Clock, Timer } from '../../../env/time/clock.js'
-import { ApiKey } from '../../../protocol/api-keys.js'
-import { ErrorCode, KafkaError } from '../../../protocol/errors.js'
-import { counted } from '../../../util/format.js'
-import { isPromise } from '../../../util/is-promise.js'
+import type { Clock, Timer } from '../../../env/time/clock.ts'
+import { ApiKey } from '../../../protocol/api-keys.ts'
+import { ErrorCode, KafkaError } from '../../../protocol/errors.ts'
+import { counted } from '../../../util/format.ts'
+import { isPromise } from '../../../util/is-promise.ts'
 import type {
   GroupDescription,
   GroupMemberView,
@@ -12,29 +12,29 @@ import type {
   RecordView,
   ShareRecordQuery,
   ShareRecordView,
-} from '../../admin/views.js'
-import { isHttpSelector } from '../../diagnostics/http-selector.js'
-import { entryMatcher } from '../../diagnostics/journal.js'
-import type { Journal, JournalEntry } from '../../diagnostics/journal-entry.js'
-import { WaitTimeoutError } from '../checks/errors.js'
-import { describeRequests, listLast, nearestOf } from '../checks/summaries.js'
+} from '../../admin/views.ts'
+import { isHttpSelector } from '../../diagnostics/http-selector.ts'
+import { entryMatcher } from '../../diagnostics/journal.ts'
+import type { Journal, JournalEntry } from '../../diagnostics/journal-entry.ts'
+import { WaitTimeoutError } from '../checks/errors.ts'
+import { describeRequests, listLast, nearestOf } from '../checks/summaries.ts'
 import {
   type OptionRules,
   RECORD_QUERY,
   SHARE_RECORD_QUERY,
   type UsageChecks,
   WAIT_OPTIONS,
-} from '../checks/usage-checks.js'
-import { DEFAULT_WAIT_MS } from '../checks/wait-timeout.js'
+} from '../checks/usage-checks.ts'
+import { DEFAULT_WAIT_MS } from '../checks/wait-timeout.ts'
 import type {
   AssignmentExpectation,
   CommitExpectation,
   GroupExpectation,
   WaitOptions,
-} from './expectations.js'
-import { withNumericTimes } from './query-times.js'
-import type { TestGroup, TestShareGroup } from './test-groups.js'
-import type { TestTopic } from './test-topic.js'
+} from './expectations.ts'
+import { withNumericTimes } from './query-times.ts'
+import type { TestGroup, TestShareGroup } from './test-groups.ts'
+import type { TestTopic } from './test-topic.ts'
 
 /** Poll interval, for changes that no request causes, such as an expired session. */
 export const POLL_MS = 20
@@ -388,11 +388,10 @@ class RequestSignal {
   #hasCome = false
   #resolve: (() => void) | undefined
   readonly #stop: () => void
+  private readonly clock: Clock
 
-  constructor(
-    private readonly clock: Clock,
-    journal: Journal,
-  ) {
+  constructor(clock: Clock, journal: Journal) {
+    this.clock = clock
     this.#stop = journal.listen(() => this.wake())
   }
 

@@ -1,15 +1,15 @@
 // Finds the cases in which a lag of 0 does not show that the test's records were processed.
 
-import { partitionName } from '../../../protocol/topic-partition.js'
-import { listed } from '../../../util/format.js'
-import { groupBy } from '../../../util/group-by.js'
-import type { DeliveryWatch } from '../../diagnostics/watch/delivery-watch.js'
-import type { Reader } from '../../diagnostics/watch/fetch-watch.js'
-import type { Absence } from '../nodes/absentee.js'
-import { subscriptionsOf } from './condition-waiter.js'
-import { consumedTopics, type Evidence } from './remaining-lag.js'
-import type { PartitionEnd } from './test-records.js'
-import type { Progress } from './test-warnings.js'
+import { partitionName } from '../../../protocol/topic-partition.ts'
+import { listed } from '../../../util/format.ts'
+import { groupBy } from '../../../util/group-by.ts'
+import type { DeliveryWatch } from '../../diagnostics/watch/delivery-watch.ts'
+import type { Reader } from '../../diagnostics/watch/fetch-watch.ts'
+import type { Absence } from '../nodes/absentee.ts'
+import { subscriptionsOf } from './condition-waiter.ts'
+import { consumedTopics, type Evidence } from './remaining-lag.ts'
+import type { PartitionEnd } from './test-records.ts'
+import type { Progress } from './test-warnings.ts'
 
 export interface Doubt {
   readonly text: string

@@ -1,4 +1,4 @@
-import type { GroupState } from '../../admin/views.js'
+import type { GroupState } from '../../admin/views.ts'
 
 /** Options that every `waitFor` method accepts. */
 export interface WaitOptions {

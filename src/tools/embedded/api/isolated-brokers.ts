@@ -1,9 +1,9 @@
-import { parseAddress } from '../../../env/net/address-text.js'
-import { KAFKA_EXPIRATION } from '../options/expiration.js'
-import { withoutPlacement } from '../options/placement.js'
-import type { BrokerOptions } from '../options/start-options.js'
-import type { RunningBrokers } from './running-broker.js'
-import type { Warnings } from './test-warnings.js'
+import { parseAddress } from '../../../env/net/address-text.ts'
+import { KAFKA_EXPIRATION } from '../options/expiration.ts'
+import { withoutPlacement } from '../options/placement.ts'
+import type { BrokerOptions } from '../options/start-options.ts'
+import type { RunningBrokers } from './running-broker.ts'
+import type { Warnings } from './test-warnings.ts'
 
 /** Maximum number of isolated brokers that run at the same time. */
 export const MAX_ISOLATED_BROKERS = 256
@@ -51,8 +51,11 @@ export class IsolatedBrokers<T extends IsolatedBroker = IsolatedBroker> {
   readonly #starting = new Set<Promise<number>>()
   readonly #usedPorts = new Set<number>()
   #lastId = 0
+  private readonly startCopy: () => Promise<T>
 
-  constructor(private readonly startCopy: () => Promise<T>) {}
+  constructor(startCopy: () => Promise<T>) {
+    this.startCopy = startCopy
+  }
 
   /**
    * @returns the broker's id

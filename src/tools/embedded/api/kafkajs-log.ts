@@ -1,4 +1,4 @@
-import { toConsole } from '../../../env/process/console.js'
+import { toConsole } from '../../../env/process/console.ts'
 
 /** A kafkajs log entry. */
 export interface KafkajsLogEntry {

@@ -1,9 +1,9 @@
-import type { BrokerServer } from '../../../node/broker-server.js'
-import { NotRunningError } from '../../diagnostics/local-broker.js'
-import type { RegistryReach, RegistryServer } from '../../schema-registry/http/registry-server.js'
-import type { BrokerNode } from '../nodes/broker-node.js'
-import type { Instruments } from '../nodes/instruments.js'
-import type { BrokerOptions } from '../options/start-options.js'
+import type { BrokerServer } from '../../../node/broker-server.ts'
+import { NotRunningError } from '../../diagnostics/local-broker.ts'
+import type { RegistryReach, RegistryServer } from '../../schema-registry/http/registry-server.ts'
+import type { BrokerNode } from '../nodes/broker-node.ts'
+import type { Instruments } from '../nodes/instruments.ts'
+import type { BrokerOptions } from '../options/start-options.ts'
 
 interface RegistryParts {
   readonly instruments: Instruments
@@ -20,7 +20,7 @@ export async function openRegistry(
   reach: RegistryReach,
 ): Promise<RegistryServer | undefined> {
   if (schemaRegistry === undefined || schemaRegistry === false) return undefined
-  const { RegistryServer } = await import('../../schema-registry/http/registry-server.js')
+  const { RegistryServer } = await import('../../schema-registry/http/registry-server.ts')
   const { schemas, logger, aroundRegistry } = parts.instruments
   const server = await RegistryServer.open({
     port: (schemaRegistry === true ? undefined : schemaRegistry.port) ?? 0,

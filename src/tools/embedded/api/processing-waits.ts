@@ -1,40 +1,40 @@
-import { OFFSETS_TOPIC } from '../../../coordinator/group/offsets-topic.js'
-import { TRANSACTION_STATE_TOPIC } from '../../../coordinator/transaction/transaction-config.js'
-import { type Clock, pause } from '../../../env/time/clock.js'
-import { requireComplete } from '../../admin/inspect/coordinators.js'
-import { groupIdListing, groupIds } from '../../admin/inspect/groups.js'
-import { OPEN_STATES, transactionListing } from '../../admin/inspect/transactions.js'
-import type { GroupDescription } from '../../admin/views.js'
-import type { LocalBrokers } from '../../diagnostics/local-broker.js'
-import type { DeliveryWatch } from '../../diagnostics/watch/delivery-watch.js'
-import { SkippedRecordsError } from '../checks/errors.js'
-import { listLast } from '../checks/summaries.js'
-import type { UsageChecks } from '../checks/usage-checks.js'
-import type { RemovedMembers } from '../nodes/removed-members.js'
+import { OFFSETS_TOPIC } from '../../../coordinator/group/offsets-topic.ts'
+import { TRANSACTION_STATE_TOPIC } from '../../../coordinator/transaction/transaction-config.ts'
+import { type Clock, pause } from '../../../env/time/clock.ts'
+import { requireComplete } from '../../admin/inspect/coordinators.ts'
+import { groupIdListing, groupIds } from '../../admin/inspect/groups.ts'
+import { OPEN_STATES, transactionListing } from '../../admin/inspect/transactions.ts'
+import type { GroupDescription } from '../../admin/views.ts'
+import type { LocalBrokers } from '../../diagnostics/local-broker.ts'
+import type { DeliveryWatch } from '../../diagnostics/watch/delivery-watch.ts'
+import { SkippedRecordsError } from '../checks/errors.ts'
+import { listLast } from '../checks/summaries.ts'
+import type { UsageChecks } from '../checks/usage-checks.ts'
+import type { RemovedMembers } from '../nodes/removed-members.ts'
 import {
   type CheckResult,
   type ConditionWaiter,
   pending,
   subscriptionsOf,
-} from './condition-waiter.js'
-import { type Doubt, findDoubts } from './doubts.js'
-import type { IdleOptions, ProcessedOptions } from './expectations.js'
+} from './condition-waiter.ts'
+import { type Doubt, findDoubts } from './doubts.ts'
+import type { IdleOptions, ProcessedOptions } from './expectations.ts'
 import {
   consumedTopics,
   describeLag,
   describeSharedClientId,
   type Evidence,
-} from './remaining-lag.js'
+} from './remaining-lag.ts'
 import {
   describeSkipped,
   type SkipKind,
   type SkippedRange,
   type SkippedRecords,
-} from './skipped-records.js'
-import type { TestGroup } from './test-groups.js'
-import type { PartitionEnds, TestRecords } from './test-records.js'
-import type { TestTopic } from './test-topic.js'
-import type { Progress, TestWarnings, WaitFinding } from './test-warnings.js'
+} from './skipped-records.ts'
+import type { TestGroup } from './test-groups.ts'
+import type { PartitionEnds, TestRecords } from './test-records.ts'
+import type { TestTopic } from './test-topic.ts'
+import type { Progress, TestWarnings, WaitFinding } from './test-warnings.ts'
 
 /** Covers a send that a handler starts before its commit, but does not await. */
 const DEFAULT_SETTLE_MS = 50
@@ -93,7 +93,11 @@ interface Probe extends IdleOptions {
 
 /** Waits until one group, or all of them, have processed their records. The warnings are also logged. */
 export class ProcessingWaits {
-  constructor(private readonly options: ProcessingWaitsOptions) {}
+  private readonly options: ProcessingWaitsOptions
+
+  constructor(options: ProcessingWaitsOptions) {
+    this.options = options
+  }
 
   async processed(
     groupId: string,

@@ -1,6 +1,6 @@
-import type { NumericQuery } from '../../admin/inspect/topic-records.js'
-import type { RecordQuery } from '../../admin/views.js'
-import { timestampMs } from '../../record-io/values/timestamp.js'
+import type { NumericQuery } from '../../admin/inspect/topic-records.ts'
+import type { RecordQuery } from '../../admin/views.ts'
+import { timestampMs } from '../../record-io/values/timestamp.ts'
 
 /** Converts the times of a query to milliseconds. @throws TypeError if one is invalid */
 export function withNumericTimes<Q extends RecordQuery>(query: Q): Q & NumericQuery {

@@ -1,16 +1,16 @@
-import type { Logger } from '../../../env/logger.js'
-import { isArray, isObject, type Json, parseJson } from '../../../util/json.js'
-import type { RecordView } from '../../admin/views.js'
-import { decodedParts } from '../../record-io/display/decoded-rows.js'
+import type { Logger } from '../../../env/logger.ts'
+import { isArray, isObject, type Json, parseJson } from '../../../util/json.ts'
+import type { RecordView } from '../../admin/views.ts'
+import { decodedParts } from '../../record-io/display/decoded-rows.ts'
 import {
   InvalidValueError,
   type SchemaChoice,
   schemaSerializer,
-} from '../../record-io/schemas/schema-serializer.js'
-import { plainValue } from '../../record-io/values/exact-records.js'
-import type { RecordSeed } from '../../record-io/values/record-seed.js'
-import { isBytes, jsonTextOf } from '../../record-io/values/seed-value.js'
-import type { SchemaRegistry } from '../../schema-registry/registry.js'
+} from '../../record-io/schemas/schema-serializer.ts'
+import { plainValue } from '../../record-io/values/exact-records.ts'
+import type { RecordSeed } from '../../record-io/values/record-seed.ts'
+import { isBytes, jsonTextOf } from '../../record-io/values/seed-value.ts'
+import type { SchemaRegistry } from '../../schema-registry/registry.ts'
 
 /** Maximum number of records in one decoding job. */
 const CHUNK_RECORDS = 2000

@@ -1,10 +1,10 @@
-import { partitionName } from '../../../protocol/topic-partition.js'
-import { groupBy } from '../../../util/group-by.js'
-import type { DeliveryWatch } from '../../diagnostics/watch/delivery-watch.js'
-import { listLast, MAX_LISTED } from '../checks/summaries.js'
-import { formatOffset, subscriptionsOf } from './condition-waiter.js'
-import type { PartitionEnd, TestRecords } from './test-records.js'
-import type { Progress } from './test-warnings.js'
+import { partitionName } from '../../../protocol/topic-partition.ts'
+import { groupBy } from '../../../util/group-by.ts'
+import type { DeliveryWatch } from '../../diagnostics/watch/delivery-watch.ts'
+import { listLast, MAX_LISTED } from '../checks/summaries.ts'
+import { formatOffset, subscriptionsOf } from './condition-waiter.ts'
+import type { PartitionEnd, TestRecords } from './test-records.ts'
+import type { Progress } from './test-warnings.ts'
 
 export interface Evidence {
   readonly records: TestRecords

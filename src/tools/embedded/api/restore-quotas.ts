@@ -1,10 +1,10 @@
-import type { SecurityImage } from '../../../metadata/image.js'
-import { requireNone } from '../../../protocol/errors.js'
+import type { SecurityImage } from '../../../metadata/image.ts'
+import { requireNone } from '../../../protocol/errors.ts'
 import {
   AlterClientQuotasRequest,
   AlterClientQuotasResponse,
-} from '../../../protocol/schema/alter-client-quotas.js'
-import type { LocalBrokers } from '../../diagnostics/local-broker.js'
+} from '../../../protocol/schema/alter-client-quotas.ts'
+import type { LocalBrokers } from '../../diagnostics/local-broker.ts'
 
 const VERSION = 1
 

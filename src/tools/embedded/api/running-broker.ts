@@ -9,16 +9,16 @@ import type {
   ShareRecordView,
   TopicView,
   TransactionView,
-} from '../../admin/views.js'
-import type { Journal, JournalEntry } from '../../diagnostics/journal-entry.js'
-import type { RecordSeed } from '../../record-io/values/record-seed.js'
-import type { Faults } from '../faults/faults.js'
-import type { BrokerSnapshot } from '../image/snapshot.js'
-import type { BrokerClock } from '../nodes/logical-clock.js'
-import type { ProfileName } from '../options/profiles.js'
-import type { Acls, Users } from '../options/security-options.js'
-import type { GroupSeed, Seed } from '../seed/seed.js'
-import type { ClientOptions } from './client-options.js'
+} from '../../admin/views.ts'
+import type { Journal, JournalEntry } from '../../diagnostics/journal-entry.ts'
+import type { RecordSeed } from '../../record-io/values/record-seed.ts'
+import type { Faults } from '../faults/faults.ts'
+import type { BrokerSnapshot } from '../image/snapshot.ts'
+import type { BrokerClock } from '../nodes/logical-clock.ts'
+import type { ProfileName } from '../options/profiles.ts'
+import type { Acls, Users } from '../options/security-options.ts'
+import type { GroupSeed, Seed } from '../seed/seed.ts'
+import type { ClientOptions } from './client-options.ts'
 import type {
   AssignmentExpectation,
   CommitExpectation,
@@ -26,7 +26,7 @@ import type {
   IdleOptions,
   ProcessedOptions,
   WaitOptions,
-} from './expectations.js'
+} from './expectations.ts'
 
 /** Options of `createTopic`. Omitted options use the broker's defaults. */
 export interface TopicOptions {

@@ -1,6 +1,6 @@
-import type { Isolation, LinkOptions } from '../options/link-options.js'
-import type { WaitOptions } from './expectations.js'
-import type { RunningBrokers } from './running-broker.js'
+import type { Isolation, LinkOptions } from '../options/link-options.ts'
+import type { WaitOptions } from './expectations.ts'
+import type { RunningBrokers } from './running-broker.ts'
 
 /** A broker in a cluster. */
 export interface ClusterBroker {

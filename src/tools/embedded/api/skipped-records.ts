@@ -1,13 +1,13 @@
-import { partitionName } from '../../../protocol/topic-partition.js'
-import { listed } from '../../../util/format.js'
-import { hasUnread } from '../../admin/inspect/lag.js'
-import { PartitionMap } from '../../admin/inspect/offsets.js'
-import type { GroupDescription, GroupReport } from '../../admin/views.js'
-import type { LocalBrokers } from '../../diagnostics/local-broker.js'
-import type { Deliveries, DeliveryWatch, Offsets } from '../../diagnostics/watch/delivery-watch.js'
-import type { WatchedPartition } from '../../diagnostics/watch/watched-connection.js'
-import type { WatchedGroup } from '../../diagnostics/watch/watched-group.js'
-import type { PartitionEnd, PartitionEnds, TestRecords } from './test-records.js'
+import { partitionName } from '../../../protocol/topic-partition.ts'
+import { listed } from '../../../util/format.ts'
+import { hasUnread } from '../../admin/inspect/lag.ts'
+import { PartitionMap } from '../../admin/inspect/offsets.ts'
+import type { GroupDescription, GroupReport } from '../../admin/views.ts'
+import type { LocalBrokers } from '../../diagnostics/local-broker.ts'
+import type { Deliveries, DeliveryWatch, Offsets } from '../../diagnostics/watch/delivery-watch.ts'
+import type { WatchedPartition } from '../../diagnostics/watch/watched-connection.ts'
+import type { WatchedGroup } from '../../diagnostics/watch/watched-group.ts'
+import type { PartitionEnd, PartitionEnds, TestRecords } from './test-records.ts'
 
 const MAX_LISTED = 10
 
@@ -44,12 +44,15 @@ export class SkippedRecords {
   #passed: PartitionEnds = new Map()
   /** The same for each group that has had members since, from before its first one. */
   readonly #passedBefore = new WeakMap<WatchedGroup, PartitionEnds>()
+  private readonly running: () => LocalBrokers
+  private readonly records: TestRecords
+  private readonly watch: DeliveryWatch
 
-  constructor(
-    private readonly running: () => LocalBrokers,
-    private readonly records: TestRecords,
-    private readonly watch: DeliveryWatch,
-  ) {}
+  constructor(running: () => LocalBrokers, records: TestRecords, watch: DeliveryWatch) {
+    this.running = running
+    this.records = records
+    this.watch = watch
+  }
 
   /** @param ends the offsets from before the report was built */
   async of(

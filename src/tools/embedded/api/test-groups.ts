@@ -1,10 +1,10 @@
-import { OFFSETS_TOPIC } from '../../../coordinator/group/offsets-topic.js'
-import { partitionForKey } from '../../../coordinator/partition-for-key.js'
-import type { Clock } from '../../../env/time/clock.js'
-import { ErrorCode, KafkaError } from '../../../protocol/errors.js'
-import { Admin } from '../../admin/admin.js'
-import { type GroupContext, InspectedGroup } from '../../admin/inspect/inspected-group.js'
-import { shareOffsets } from '../../admin/inspect/share-groups.js'
+import { OFFSETS_TOPIC } from '../../../coordinator/group/offsets-topic.ts'
+import { partitionForKey } from '../../../coordinator/partition-for-key.ts'
+import type { Clock } from '../../../env/time/clock.ts'
+import { ErrorCode, KafkaError } from '../../../protocol/errors.ts'
+import { Admin } from '../../admin/admin.ts'
+import { type GroupContext, InspectedGroup } from '../../admin/inspect/inspected-group.ts'
+import { shareOffsets } from '../../admin/inspect/share-groups.ts'
 import type {
   GroupDescription,
   GroupMemberView,
@@ -12,23 +12,23 @@ import type {
   GroupReport,
   ShareRecordQuery,
   ShareRecordView,
-} from '../../admin/views.js'
-import { leaderState, waitForNewLeaders } from '../../diagnostics/inspect/leader-state.js'
-import { ShareDeliveries } from '../../diagnostics/inspect/share-deliveries.js'
-import type { LocalBrokers } from '../../diagnostics/local-broker.js'
-import type { ShareHistory } from '../../diagnostics/share-history.js'
-import type { DeliveryWatch } from '../../diagnostics/watch/delivery-watch.js'
-import type { FetchWatch } from '../../diagnostics/watch/fetch-watch.js'
-import { memberStart } from '../../diagnostics/watch/member-start.js'
-import type { WatchedPartition } from '../../diagnostics/watch/watched-connection.js'
-import { IncompleteResultError } from '../checks/incomplete-result-error.js'
-import { SHARE_RECORD_QUERY, type UsageChecks } from '../checks/usage-checks.js'
-import type { RemovedMembers } from '../nodes/removed-members.js'
-import { checkSeed, type GroupSeed, type Seed } from '../seed/seed.js'
-import { SeedLoader } from '../seed/seed-loader.js'
-import type { TestedGroup, TestedShareGroup } from './running-broker.js'
-import type { TestRecords } from './test-records.js'
-import type { TestTopic } from './test-topic.js'
+} from '../../admin/views.ts'
+import { leaderState, waitForNewLeaders } from '../../diagnostics/inspect/leader-state.ts'
+import { ShareDeliveries } from '../../diagnostics/inspect/share-deliveries.ts'
+import type { LocalBrokers } from '../../diagnostics/local-broker.ts'
+import type { ShareHistory } from '../../diagnostics/share-history.ts'
+import type { DeliveryWatch } from '../../diagnostics/watch/delivery-watch.ts'
+import type { FetchWatch } from '../../diagnostics/watch/fetch-watch.ts'
+import { memberStart } from '../../diagnostics/watch/member-start.ts'
+import type { WatchedPartition } from '../../diagnostics/watch/watched-connection.ts'
+import { IncompleteResultError } from '../checks/incomplete-result-error.ts'
+import { SHARE_RECORD_QUERY, type UsageChecks } from '../checks/usage-checks.ts'
+import type { RemovedMembers } from '../nodes/removed-members.ts'
+import { checkSeed, type GroupSeed, type Seed } from '../seed/seed.ts'
+import { SeedLoader } from '../seed/seed-loader.ts'
+import type { TestedGroup, TestedShareGroup } from './running-broker.ts'
+import type { TestRecords } from './test-records.ts'
+import type { TestTopic } from './test-topic.ts'
 
 export interface TestGroupsOptions {
   /** Called on each use, because a restart replaces the result. */
@@ -56,8 +56,10 @@ export interface TestGroupsOptions {
 export class TestGroups {
   readonly deliveries: ShareDeliveries
   readonly #context: GroupContext
+  private readonly options: TestGroupsOptions
 
-  constructor(private readonly options: TestGroupsOptions) {
+  constructor(options: TestGroupsOptions) {
+    this.options = options
     const { running, clock, topic, topics, fetchWatch, shareHistory } = options
     this.deliveries = new ShareDeliveries(running, shareHistory, clock)
     this.#context = {
@@ -120,12 +122,11 @@ export class TestGroups {
 
 /** A group handle that can also commit offsets. */
 export class TestGroup extends InspectedGroup implements TestedGroup {
-  constructor(
-    groupId: string,
-    context: GroupContext,
-    protected readonly options: TestGroupsOptions,
-  ) {
+  protected readonly options: TestGroupsOptions
+
+  constructor(groupId: string, context: GroupContext, options: TestGroupsOptions) {
     super(groupId, context)
+    this.options = options
   }
 
   override async describe(): Promise<GroupDescription> {
@@ -213,13 +214,16 @@ export class TestGroup extends InspectedGroup implements TestedGroup {
 
 /** A share group handle that can also set start offsets. */
 export class TestShareGroup extends TestGroup implements TestedShareGroup {
+  private readonly deliveries: ShareDeliveries
+
   constructor(
     groupId: string,
     context: GroupContext,
-    private readonly deliveries: ShareDeliveries,
+    deliveries: ShareDeliveries,
     options: TestGroupsOptions,
   ) {
     super(groupId, context, options)
+    this.deliveries = deliveries
   }
 
   async records(query: ShareRecordQuery = {}): Promise<readonly ShareRecordView[]> {

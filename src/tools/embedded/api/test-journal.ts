@@ -1,8 +1,8 @@
-import type { RequestJournal } from '../../diagnostics/journal.js'
-import type { Journal, JournalEntry, JournalFilter } from '../../diagnostics/journal-entry.js'
-import { IncompleteResultError } from '../checks/incomplete-result-error.js'
-import type { UsageChecks } from '../checks/usage-checks.js'
-import { isolateCallback } from '../checks/user-callback.js'
+import type { RequestJournal } from '../../diagnostics/journal.ts'
+import type { Journal, JournalEntry, JournalFilter } from '../../diagnostics/journal-entry.ts'
+import { IncompleteResultError } from '../checks/incomplete-result-error.ts'
+import type { UsageChecks } from '../checks/usage-checks.ts'
+import { isolateCallback } from '../checks/user-callback.ts'
 
 type Listener = (entry: JournalEntry) => void
 
@@ -10,11 +10,13 @@ type Listener = (entry: JournalEntry) => void
 export class TestJournal implements Journal {
   /** One wrapper per listener, so that a listener that is added twice is called once. */
   readonly #isolated = new WeakMap<Listener, Listener>()
+  private readonly journal: RequestJournal
+  private readonly checks: UsageChecks
 
-  constructor(
-    private readonly journal: RequestJournal,
-    private readonly checks: UsageChecks,
-  ) {}
+  constructor(journal: RequestJournal, checks: UsageChecks) {
+    this.journal = journal
+    this.checks = checks
+  }
 
   get lastNumber(): number {
     return this.journal.lastNumber

@@ -1,6 +1,6 @@
-import type { LocalBrokers } from '../../diagnostics/local-broker.js'
-import type { WatchedPartition } from '../../diagnostics/watch/watched-connection.js'
-import { SCHEMAS_TOPIC } from '../../schema-registry/model.js'
+import type { LocalBrokers } from '../../diagnostics/local-broker.ts'
+import type { WatchedPartition } from '../../diagnostics/watch/watched-connection.ts'
+import { SCHEMAS_TOPIC } from '../../schema-registry/model.ts'
 
 export interface PartitionEnd extends WatchedPartition {
   readonly logStartOffset: number
@@ -36,12 +36,13 @@ export class TestRecords {
   readonly #history = new Map<string, OffsetRange>()
   /** The groups whose offsets any seed has set. */
   readonly #positionedGroups = new Set<string>()
+  private readonly running: () => LocalBrokers
+  private readonly topics: () => readonly string[]
 
   /** @param topics returns the names of all non-internal topics */
-  constructor(
-    private readonly running: () => LocalBrokers,
-    private readonly topics: () => readonly string[],
-  ) {
+  constructor(running: () => LocalBrokers, topics: () => readonly string[]) {
+    this.running = running
+    this.topics = topics
     this.#loaded = this.ends()
   }
 

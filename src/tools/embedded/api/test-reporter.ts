@@ -1,11 +1,11 @@
-import type { StallWatch } from '../../../env/time/stall-watch.js'
-import { TopicReads } from '../../diagnostics/diagnosis/evidence/topic-reads.js'
-import type { TestReport } from '../../diagnostics/diagnosis/report/test-report.js'
-import type { ShareDeliveries } from '../../diagnostics/inspect/share-deliveries.js'
-import type { LocalBrokers } from '../../diagnostics/local-broker.js'
-import { describeFault } from '../faults/active-fault.js'
-import type { Instruments } from '../nodes/instruments.js'
-import type { TestWarnings } from './test-warnings.js'
+import type { StallWatch } from '../../../env/time/stall-watch.ts'
+import { TopicReads } from '../../diagnostics/diagnosis/evidence/topic-reads.ts'
+import type { TestReport } from '../../diagnostics/diagnosis/report/test-report.ts'
+import type { ShareDeliveries } from '../../diagnostics/inspect/share-deliveries.ts'
+import type { LocalBrokers } from '../../diagnostics/local-broker.ts'
+import { describeFault } from '../faults/active-fault.ts'
+import type { Instruments } from '../nodes/instruments.ts'
+import type { TestWarnings } from './test-warnings.ts'
 
 /** Selects the requests and faults of the current test for its report. */
 export class TestReporter {
@@ -19,17 +19,31 @@ export class TestReporter {
   #since = { request: 0, exchange: 0, fault: 0, connection: 0 }
 
   #sinceMs = Number.NEGATIVE_INFINITY
+  private readonly instruments: Instruments
+  private readonly running: () => LocalBrokers
+  private readonly deliveries: ShareDeliveries
+  private readonly outages: () => readonly string[]
+  private readonly skipped: (groupId: string) => Promise<readonly string[]>
+  private readonly lateTopics: () => readonly string[]
+  private readonly warnings: TestWarnings
 
   /** @param running throws if the brokers are stopped or have failed */
   constructor(
-    private readonly instruments: Instruments,
-    private readonly running: () => LocalBrokers,
-    private readonly deliveries: ShareDeliveries,
-    private readonly outages: () => readonly string[],
-    private readonly skipped: (groupId: string) => Promise<readonly string[]>,
-    private readonly lateTopics: () => readonly string[],
-    private readonly warnings: TestWarnings,
+    instruments: Instruments,
+    running: () => LocalBrokers,
+    deliveries: ShareDeliveries,
+    outages: () => readonly string[],
+    skipped: (groupId: string) => Promise<readonly string[]>,
+    lateTopics: () => readonly string[],
+    warnings: TestWarnings,
   ) {
+    this.instruments = instruments
+    this.running = running
+    this.deliveries = deliveries
+    this.outages = outages
+    this.skipped = skipped
+    this.lateTopics = lateTopics
+    this.warnings = warnings
     instruments.journal.listen((entry) => this.reads.add(entry))
   }
 
@@ -51,7 +65,7 @@ export class TestReporter {
   }
 
   async report(): Promise<TestReport> {
-    const { testReport } = await import('../../diagnostics/diagnosis/report/test-report.js')
+    const { testReport } = await import('../../diagnostics/diagnosis/report/test-report.ts')
     const { journal, recording, faults, clocks, fetchWatch } = this.instruments
     const since = this.#since
     return testReport({

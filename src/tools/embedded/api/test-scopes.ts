@@ -1,16 +1,16 @@
-import { listed } from '../../../util/format.js'
-import type { LocalBrokers } from '../../diagnostics/local-broker.js'
-import { TestWarningsError } from '../checks/errors.js'
-import type { Baseline } from '../contents/baseline.js'
-import type { AdvertisedAddress } from '../nodes/advertised-address.js'
-import type { BrokerNode } from '../nodes/broker-node.js'
-import type { Instruments } from '../nodes/instruments.js'
-import type { BrokerContent } from './broker-content.js'
-import { captureQuotas, type Quotas, restoreQuotas } from './restore-quotas.js'
-import type { ResetOptions, TestOptions } from './running-broker.js'
-import type { PartitionEnds } from './test-records.js'
-import type { TestReporter } from './test-reporter.js'
-import type { TestWarnings, Warnings } from './test-warnings.js'
+import { listed } from '../../../util/format.ts'
+import type { LocalBrokers } from '../../diagnostics/local-broker.ts'
+import { TestWarningsError } from '../checks/errors.ts'
+import type { Baseline } from '../contents/baseline.ts'
+import type { AdvertisedAddress } from '../nodes/advertised-address.ts'
+import type { BrokerNode } from '../nodes/broker-node.ts'
+import type { Instruments } from '../nodes/instruments.ts'
+import type { BrokerContent } from './broker-content.ts'
+import { captureQuotas, type Quotas, restoreQuotas } from './restore-quotas.ts'
+import type { ResetOptions, TestOptions } from './running-broker.ts'
+import type { PartitionEnds } from './test-records.ts'
+import type { TestReporter } from './test-reporter.ts'
+import type { TestWarnings, Warnings } from './test-warnings.ts'
 
 export const RESET_MODES = ['all', 'keep-topics', 'none'] as const
 
@@ -72,8 +72,11 @@ export class TestScopes {
   readonly #scopes = new Map<number, Scope>()
   #lastId = 0
   #isResetting = false
+  private readonly options: TestScopesOptions
 
-  constructor(private readonly options: TestScopesOptions) {}
+  constructor(options: TestScopesOptions) {
+    this.options = options
+  }
 
   /**
    * Resets the broker and starts a test.

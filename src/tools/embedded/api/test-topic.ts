@@ -1,20 +1,20 @@
-import type { Logger } from '../../../env/logger.js'
-import type { Clock } from '../../../env/time/clock.js'
-import { ErrorCode, KafkaError } from '../../../protocol/errors.js'
-import { Admin } from '../../admin/admin.js'
-import type { RecordQuery, RecordView } from '../../admin/views.js'
-import { unavailableError, waitForNewLeaders } from '../../diagnostics/inspect/leader-state.js'
-import { InspectedTopic } from '../../diagnostics/inspect/topics.js'
-import type { LocalBrokers } from '../../diagnostics/local-broker.js'
-import { checkRecord, objectAt, type RecordSeed } from '../../record-io/values/record-seed.js'
-import type { LazyRegistry } from '../../schema-registry/lazy-registry.js'
-import { SCHEMAS_TOPIC } from '../../schema-registry/model.js'
-import { unlessAbsent } from '../../schema-registry/registry-error.js'
-import { IncompleteResultError } from '../checks/incomplete-result-error.js'
-import { RECORD_QUERY, type UsageChecks } from '../checks/usage-checks.js'
-import { SeedLoader } from '../seed/seed-loader.js'
-import { withNumericTimes } from './query-times.js'
-import type { TestedTopic, TopicSchemas } from './running-broker.js'
+import type { Logger } from '../../../env/logger.ts'
+import type { Clock } from '../../../env/time/clock.ts'
+import { ErrorCode, KafkaError } from '../../../protocol/errors.ts'
+import { Admin } from '../../admin/admin.ts'
+import type { RecordQuery, RecordView } from '../../admin/views.ts'
+import { unavailableError, waitForNewLeaders } from '../../diagnostics/inspect/leader-state.ts'
+import { InspectedTopic } from '../../diagnostics/inspect/topics.ts'
+import type { LocalBrokers } from '../../diagnostics/local-broker.ts'
+import { checkRecord, objectAt, type RecordSeed } from '../../record-io/values/record-seed.ts'
+import type { LazyRegistry } from '../../schema-registry/lazy-registry.ts'
+import { SCHEMAS_TOPIC } from '../../schema-registry/model.ts'
+import { unlessAbsent } from '../../schema-registry/registry-error.ts'
+import { IncompleteResultError } from '../checks/incomplete-result-error.ts'
+import { RECORD_QUERY, type UsageChecks } from '../checks/usage-checks.ts'
+import { SeedLoader } from '../seed/seed-loader.ts'
+import { withNumericTimes } from './query-times.ts'
+import type { TestedTopic, TopicSchemas } from './running-broker.ts'
 
 /** Limit on the records of a query without `max`, so that they fit in the heap. */
 const MAX_RECORDS = 1_000_000
@@ -43,11 +43,11 @@ export interface TestTopicOptions {
 
 /** A topic handle that can also produce records. */
 export class TestTopic extends InspectedTopic implements TestedTopic {
-  constructor(
-    name: string,
-    private readonly options: TestTopicOptions,
-  ) {
+  private readonly options: TestTopicOptions
+
+  constructor(name: string, options: TestTopicOptions) {
     super(name, options.running, options.clock)
+    this.options = options
     objectAt('schemas', options.schemas, ['keySchema', 'valueSchema'])
   }
 
@@ -88,7 +88,7 @@ export class TestTopic extends InspectedTopic implements TestedTopic {
   async decode<R extends RecordView>(records: readonly R[]): Promise<readonly R[]> {
     const { schemas, logger } = this.options.instruments
     if (!this.#hasRegistry) return records
-    const { decodeRecords } = await import('./record-schemas.js')
+    const { decodeRecords } = await import('./record-schemas.ts')
     return decodeRecords({ schemas: () => schemas.get(), logger }, this.name, records)
   }
 
@@ -138,7 +138,7 @@ export class TestTopic extends InspectedTopic implements TestedTopic {
     if (typeof objectAt(option, schema, ['subject', 'version', 'message']).subject !== 'string') {
       throw new TypeError(`${option}.subject must be a subject name`)
     }
-    const { serializeRecords } = await import('./record-schemas.js')
+    const { serializeRecords } = await import('./record-schemas.ts')
     const registry = await instruments.schemas.get()
     // A restore or a deletion may also have removed the subject that a seed specified.
     if (isImplied && !(await unlessAbsent(registry.versions(schema.subject)))) return records

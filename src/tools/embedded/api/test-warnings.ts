@@ -1,22 +1,22 @@
-import { pause } from '../../../env/time/clock.js'
-import { DecodeError } from '../../../protocol/codec/index.js'
-import { KafkaError } from '../../../protocol/errors.js'
-import { partitionName } from '../../../protocol/topic-partition.js'
-import { listed } from '../../../util/format.js'
-import { groupBy } from '../../../util/group-by.js'
-import { groupIds } from '../../admin/inspect/groups.js'
-import type { GroupDescription, GroupReport } from '../../admin/views.js'
+import { pause } from '../../../env/time/clock.ts'
+import { DecodeError } from '../../../protocol/codec/index.ts'
+import { KafkaError } from '../../../protocol/errors.ts'
+import { partitionName } from '../../../protocol/topic-partition.ts'
+import { listed } from '../../../util/format.ts'
+import { groupBy } from '../../../util/group-by.ts'
+import { groupIds } from '../../admin/inspect/groups.ts'
+import type { GroupDescription, GroupReport } from '../../admin/views.ts'
 import {
   BrokerFailedError,
   type LocalBrokers,
   NotRunningError,
-} from '../../diagnostics/local-broker.js'
-import { TestWarningsError } from '../checks/errors.js'
-import type { WarningScope } from '../checks/usage-checks.js'
-import type { Instruments } from '../nodes/instruments.js'
-import { subscriptionsOf } from './condition-waiter.js'
-import type { TestGroup } from './test-groups.js'
-import type { PartitionEnd, TestRecords } from './test-records.js'
+} from '../../diagnostics/local-broker.ts'
+import { TestWarningsError } from '../checks/errors.ts'
+import type { WarningScope } from '../checks/usage-checks.ts'
+import type { Instruments } from '../nodes/instruments.ts'
+import { subscriptionsOf } from './condition-waiter.ts'
+import type { TestGroup } from './test-groups.ts'
+import type { PartitionEnd, TestRecords } from './test-records.ts'
 
 /** Time in ms that a group has for the commit that follows its last output. */
 const COMMIT_GRACE_MS = 250
@@ -90,8 +90,11 @@ export class TestWarnings {
   /** Whether the end of a test has checked the records, so that the next reset must not. */
   #isChecked = false
   #scope: WarningScope = { test: 0 }
+  private readonly options: TestWarningsOptions
 
-  constructor(private readonly options: TestWarningsOptions) {}
+  constructor(options: TestWarningsOptions) {
+    this.options = options
+  }
 
   get hasInheritedWork(): boolean {
     return this.#inherited.some(isProcessing)

@@ -1,11 +1,11 @@
 /** Thrown when a wait times out. The message names the expected and the observed state. */
 export class WaitTimeoutError extends Error {
+  readonly saw: unknown
+
   /** @param saw the last observed state, which the message summarizes */
-  constructor(
-    message: string,
-    readonly saw: unknown,
-  ) {
+  constructor(message: string, saw: unknown) {
     super(message)
+    this.saw = saw
     this.name = 'WaitTimeoutError'
   }
 }
@@ -21,9 +21,11 @@ export class SkippedRecordsError extends Error {
  */
 export class TestWarningsError extends Error {
   override name = 'TestWarningsError'
+  readonly warnings: readonly string[]
 
   /** @param warnings the lines of the message */
-  constructor(readonly warnings: readonly string[]) {
+  constructor(warnings: readonly string[]) {
     super(warnings.join('\n'))
+    this.warnings = warnings
   }
 }

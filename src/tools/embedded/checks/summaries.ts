@@ -1,6 +1,6 @@
-import { nearestName } from '../../../metadata/config/nearest-name.js'
-import { isHttpSelector } from '../../diagnostics/http-selector.js'
-import type { JournalEntry } from '../../diagnostics/journal-entry.js'
+import { nearestName } from '../../../metadata/config/nearest-name.ts'
+import { isHttpSelector } from '../../diagnostics/http-selector.ts'
+import type { JournalEntry } from '../../diagnostics/journal-entry.ts'
 
 /** Limits on the number and length of the observed items in an error message. */
 export const MAX_LISTED = 10

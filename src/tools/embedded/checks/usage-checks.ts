@@ -1,12 +1,12 @@
-import type { Logger } from '../../../env/logger.js'
-import { ApiKey } from '../../../protocol/api-keys.js'
-import { ErrorCode, KafkaError } from '../../../protocol/errors.js'
-import { describeGroup, groupIds } from '../../admin/inspect/groups.js'
-import { transactionListing } from '../../admin/inspect/transactions.js'
-import { isHttpSelector, selectsRegistryPath } from '../../diagnostics/http-selector.js'
-import type { JournalFilter } from '../../diagnostics/journal-entry.js'
-import type { LocalBrokers } from '../../diagnostics/local-broker.js'
-import { nearestOf } from './summaries.js'
+import type { Logger } from '../../../env/logger.ts'
+import { ApiKey } from '../../../protocol/api-keys.ts'
+import { ErrorCode, KafkaError } from '../../../protocol/errors.ts'
+import { describeGroup, groupIds } from '../../admin/inspect/groups.ts'
+import { transactionListing } from '../../admin/inspect/transactions.ts'
+import { isHttpSelector, selectsRegistryPath } from '../../diagnostics/http-selector.ts'
+import type { JournalFilter } from '../../diagnostics/journal-entry.ts'
+import type { LocalBrokers } from '../../diagnostics/local-broker.ts'
+import { nearestOf } from './summaries.ts'
 
 /** The valid option names, each with its valid values or `true` for any value. */
 export type OptionRules = Readonly<Record<string, true | readonly string[]>>
@@ -48,11 +48,13 @@ export class UsageChecks {
   /** The journal's last number at the start of the innermost test scope; undefined outside of a scope. */
   testStart: number | undefined
   #lastWarning = ''
+  private readonly running: () => LocalBrokers
+  private readonly logger: Logger
 
-  constructor(
-    private readonly running: () => LocalBrokers,
-    private readonly logger: Logger,
-  ) {}
+  constructor(running: () => LocalBrokers, logger: Logger) {
+    this.running = running
+    this.logger = logger
+  }
 
   warn(message: string, scope?: WarningScope): void {
     this.#log({ usage: true, ...scope }, message)

@@ -1,5 +1,5 @@
-import { nextTick } from '../../../env/time/machine-time.js'
-import { isPromise } from '../../../util/is-promise.js'
+import { nextTick } from '../../../env/time/machine-time.ts'
+import { isPromise } from '../../../util/is-promise.ts'
 
 /**
  * Wraps a user's callback, so that its exceptions do not affect the broker. Each is thrown again as an uncaught

@@ -1,10 +1,10 @@
-import { MemoryNetwork } from '../../../env/net/memory-network.js'
-import type { Network } from '../../../env/net/network.js'
-import { MEMORY_LATENCY_MS, systemNetwork } from '../../../env/net/node-network.js'
-import { type Random, systemRandom } from '../../../env/random.js'
-import { promptClock, type Timer } from '../../../env/time/clock.js'
-import { machineOf } from './cluster-settings.js'
-import { PausableNetwork } from './pausable-network.js'
+import { MemoryNetwork } from '../../../env/net/memory-network.ts'
+import type { Network } from '../../../env/net/network.ts'
+import { MEMORY_LATENCY_MS, systemNetwork } from '../../../env/net/node-network.ts'
+import { type Random, systemRandom } from '../../../env/random.ts'
+import { promptClock, type Timer } from '../../../env/time/clock.ts'
+import { machineOf } from './cluster-settings.ts'
+import { PausableNetwork } from './pausable-network.ts'
 
 /** TCP's retransmission timeout. It doubles with each further loss. */
 const RETRANSMISSION_MS = 200

@@ -1,30 +1,30 @@
-import { absolutePath } from '../../../env/disk/absolute-path.js'
-import type { Disk } from '../../../env/disk/disk.js'
-import { MemoryStore } from '../../../env/disk/memory-disk.js'
-import { NodeDisk } from '../../../env/disk/node-disk.js'
-import { withFields } from '../../../env/logger.js'
-import { randomUuid, systemRandom } from '../../../env/random.js'
-import { systemClocks } from '../../../env/time/clock.js'
-import { LivenessClock } from '../../../env/time/liveness-clock.js'
-import { registrySettings } from '../../../metadata/config/schema-validation.js'
-import { ControllerServer } from '../../../node/controller-server.js'
-import { DEFAULT_MEMORY_BYTES, MEMORY_DIRECTORY } from '../../../node/node-properties.js'
-import { openExecutor } from '../../../node/open-executor.js'
-import { META_PROPERTIES_FILE } from '../../../storage/file-names.js'
-import { type LocalBroker, NotRunningError } from '../../diagnostics/local-broker.js'
-import { FaultyDisk } from '../faults/faulty-disk.js'
-import { releaseSettings } from '../faults/release-versions.js'
-import { brokerClocks, type MovableClocks } from '../nodes/broker-clock.js'
-import { BrokerNode } from '../nodes/broker-node.js'
-import { Instruments } from '../nodes/instruments.js'
-import type { BrokerSecurity } from '../nodes/security/broker-security.js'
-import type { Instrumented } from '../nodes/server-faults.js'
-import type { ClusterOptions } from '../options/start-options.js'
-import { DEFAULT_BROKERS } from '../options/start-options.js'
-import { loggerOf } from '../options/user-logger.js'
-import type { CleanupHold } from '../seed/cleanup-hold.js'
-import { checkClusterDirectory } from './cluster-directory.js'
-import { ClusterNetwork } from './cluster-network.js'
+import { absolutePath } from '../../../env/disk/absolute-path.ts'
+import type { Disk } from '../../../env/disk/disk.ts'
+import { MemoryStore } from '../../../env/disk/memory-disk.ts'
+import { NodeDisk } from '../../../env/disk/node-disk.ts'
+import { withFields } from '../../../env/logger.ts'
+import { randomUuid, systemRandom } from '../../../env/random.ts'
+import { systemClocks } from '../../../env/time/clock.ts'
+import { LivenessClock } from '../../../env/time/liveness-clock.ts'
+import { registrySettings } from '../../../metadata/config/schema-validation.ts'
+import { ControllerServer } from '../../../node/controller-server.ts'
+import { DEFAULT_MEMORY_BYTES, MEMORY_DIRECTORY } from '../../../node/node-properties.ts'
+import { openExecutor } from '../../../node/open-executor.ts'
+import { META_PROPERTIES_FILE } from '../../../storage/file-names.ts'
+import { type LocalBroker, NotRunningError } from '../../diagnostics/local-broker.ts'
+import { FaultyDisk } from '../faults/faulty-disk.ts'
+import { releaseSettings } from '../faults/release-versions.ts'
+import { brokerClocks, type MovableClocks } from '../nodes/broker-clock.ts'
+import { BrokerNode } from '../nodes/broker-node.ts'
+import { Instruments } from '../nodes/instruments.ts'
+import type { BrokerSecurity } from '../nodes/security/broker-security.ts'
+import type { Instrumented } from '../nodes/server-faults.ts'
+import type { ClusterOptions } from '../options/start-options.ts'
+import { DEFAULT_BROKERS } from '../options/start-options.ts'
+import { loggerOf } from '../options/user-logger.ts'
+import type { CleanupHold } from '../seed/cleanup-hold.ts'
+import { checkClusterDirectory } from './cluster-directory.ts'
+import { ClusterNetwork } from './cluster-network.ts'
 import {
   ClusterSettings,
   CONTROLLER_LISTENER,
@@ -33,9 +33,9 @@ import {
   INTER_BROKER_LISTENER,
   idsFrom,
   machineOf,
-} from './cluster-settings.js'
-import { ClusterView } from './cluster-view.js'
-import { ControllerNode } from './controller-node.js'
+} from './cluster-settings.ts'
+import { ClusterView } from './cluster-view.ts'
+import { ControllerNode } from './controller-node.ts'
 
 const CONTROLLERS = 1
 /** The shortest failure timeout must span the event-loop iterations of several round trips. */
@@ -60,15 +60,19 @@ export class ClusterParts implements Instrumented {
   readonly #clocks: MovableClocks
   readonly #livenessClock: LivenessClock
   #clusterId: string
+  readonly security: BrokerSecurity
+  private readonly cleanupHold: CleanupHold | undefined
 
   constructor(
     options: ClusterOptions,
-    readonly security: BrokerSecurity,
+    security: BrokerSecurity,
     clusterId = randomUuid(systemRandom),
     ports?: readonly number[],
     extraListener?: ExtraListener,
-    private readonly cleanupHold?: CleanupHold,
+    cleanupHold?: CleanupHold,
   ) {
+    this.security = security
+    this.cleanupHold = cleanupHold
     this.#clusterId = clusterId
     const { brokers = DEFAULT_BROKERS, controllers = CONTROLLERS, profile = 'test' } = options
     const { port = 0, config = {}, racks = [] } = options

@@ -1,9 +1,9 @@
-import type { Logger } from '../../../env/logger.js'
-import { configTexts } from '../../admin/config-texts.js'
-import type { BrokerSecurity } from '../nodes/security/broker-security.js'
-import { NO_EXPIRATION } from '../options/expiration.js'
-import { producerIdDefaults } from '../options/producer-ids.js'
-import { type ProfileName, profileProperties } from '../options/profiles.js'
+import type { Logger } from '../../../env/logger.ts'
+import { configTexts } from '../../admin/config-texts.ts'
+import type { BrokerSecurity } from '../nodes/security/broker-security.ts'
+import { NO_EXPIRATION } from '../options/expiration.ts'
+import { producerIdDefaults } from '../options/producer-ids.ts'
+import { type ProfileName, profileProperties } from '../options/profiles.ts'
 
 /** Node id of the first controller. Broker ids start at 0. */
 export const FIRST_CONTROLLER = 3000
@@ -79,8 +79,10 @@ export const idsFrom = (first: number, count: number): number[] =>
 export class ClusterSettings {
   readonly #common: ReadonlyMap<string, string>
   readonly #addresses: NodeAddresses
+  private readonly options: ClusterSettingsOptions
 
-  constructor(private readonly options: ClusterSettingsOptions) {
+  constructor(options: ClusterSettingsOptions) {
+    this.options = options
     const {
       brokers,
       controllers,

@@ -1,13 +1,13 @@
-import type { Partition } from '../../../broker/partition.js'
-import type { BrokerServices } from '../../../broker/services.js'
-import { OFFSETS_TOPIC } from '../../../coordinator/group/offsets-topic.js'
-import { partitionForKey } from '../../../coordinator/partition-for-key.js'
-import { TRANSACTION_STATE_TOPIC } from '../../../coordinator/transaction/transaction-config.js'
-import { type Clock, pause } from '../../../env/time/clock.js'
-import type { Log } from '../../../storage/log/log.js'
-import type { CoordinatorKind } from '../../cluster-client/brokers.js'
-import type { InProcessTransport } from '../../cluster-client/in-process-transport.js'
-import type { LocalBroker, LocalBrokers } from '../../diagnostics/local-broker.js'
+import type { Partition } from '../../../broker/partition.ts'
+import type { BrokerServices } from '../../../broker/services.ts'
+import { OFFSETS_TOPIC } from '../../../coordinator/group/offsets-topic.ts'
+import { partitionForKey } from '../../../coordinator/partition-for-key.ts'
+import { TRANSACTION_STATE_TOPIC } from '../../../coordinator/transaction/transaction-config.ts'
+import { type Clock, pause } from '../../../env/time/clock.ts'
+import type { Log } from '../../../storage/log/log.ts'
+import type { CoordinatorKind } from '../../cluster-client/brokers.ts'
+import type { InProcessTransport } from '../../cluster-client/in-process-transport.ts'
+import type { LocalBroker, LocalBrokers } from '../../diagnostics/local-broker.ts'
 
 const COORDINATOR_TOPICS = {
   group: OFFSETS_TOPIC,
@@ -31,7 +31,11 @@ export interface ClusterViewOptions {
 
 /** Presents all brokers of a cluster as one. */
 export class ClusterView implements LocalBrokers {
-  constructor(private readonly options: ClusterViewOptions) {}
+  private readonly options: ClusterViewOptions
+
+  constructor(options: ClusterViewOptions) {
+    this.options = options
+  }
 
   get client(): InProcessTransport {
     return this.#newest.client

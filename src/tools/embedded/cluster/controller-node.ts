@@ -1,9 +1,9 @@
-import type { FrameListener } from '../../../network/frame-listener.js'
-import type { ControllerServer } from '../../../node/controller-server.js'
-import { Mutex } from '../../../util/mutex.js'
-import type { CaptureSource } from '../../capture/recording.js'
-import type { ClusterNetwork } from './cluster-network.js'
-import { machineOf } from './cluster-settings.js'
+import type { FrameListener } from '../../../network/frame-listener.ts'
+import type { ControllerServer } from '../../../node/controller-server.ts'
+import { Mutex } from '../../../util/mutex.ts'
+import type { CaptureSource } from '../../capture/recording.ts'
+import type { ClusterNetwork } from './cluster-network.ts'
+import { machineOf } from './cluster-settings.ts'
 
 /** One dedicated controller across restarts. Its operations run one at a time. */
 export class ControllerNode implements CaptureSource {
@@ -13,12 +13,19 @@ export class ControllerNode implements CaptureSource {
   isKilled = false
   #listener: (() => FrameListener) | undefined
   readonly #lock = new Mutex()
+  readonly nodeId: number
+  private readonly network: ClusterNetwork
+  private readonly startServer: () => Promise<ControllerServer>
 
   constructor(
-    readonly nodeId: number,
-    private readonly network: ClusterNetwork,
-    private readonly startServer: () => Promise<ControllerServer>,
-  ) {}
+    nodeId: number,
+    network: ClusterNetwork,
+    startServer: () => Promise<ControllerServer>,
+  ) {
+    this.nodeId = nodeId
+    this.network = network
+    this.startServer = startServer
+  }
 
   setFrameListener(listener: (() => FrameListener) | undefined): void {
     this.#listener = listener

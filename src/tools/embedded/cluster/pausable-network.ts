@@ -3,15 +3,18 @@ import type {
   NetworkListener,
   NetworkSocket,
   SocketListener,
-} from '../../../env/net/network.js'
-import type { TlsClient, TlsServer } from '../../../env/net/tls.js'
+} from '../../../env/net/network.ts'
+import type { TlsClient, TlsServer } from '../../../env/net/tls.ts'
 
 /** A network that can be paused to simulate SIGSTOP: the process then neither receives nor sends. */
 export class PausableNetwork implements Network {
   readonly #sockets = new Set<PausableSocket>()
   #isHeld = false
+  private readonly network: Network
 
-  constructor(private readonly network: Network) {}
+  constructor(network: Network) {
+    this.network = network
+  }
 
   hold(): void {
     this.#isHeld = true
@@ -66,11 +69,13 @@ class PausableSocket implements NetworkSocket {
   /** Writes queued while the process is paused. */
   #writes: Write[] = []
   #queuedBytes = 0
+  private readonly socket: NetworkSocket
+  private readonly onClosed: () => void
 
-  constructor(
-    private readonly socket: NetworkSocket,
-    private readonly onClosed: () => void,
-  ) {}
+  constructor(socket: NetworkSocket, onClosed: () => void) {
+    this.socket = socket
+    this.onClosed = onClosed
+  }
 
   get remote() {
     return this.socket.remote

@@ -1,13 +1,13 @@
-import { ConfigResourceType } from '../../../metadata/config/resource.js'
-import type { LocalBrokers } from '../../diagnostics/local-broker.js'
-import { SCHEMAS_TOPIC } from '../../schema-registry/model.js'
-import { EMPTY_IMAGE, groupIdsOf, type Image } from '../image/image.js'
-import type { BrokerSnapshot } from '../image/snapshot.js'
-import { isClone, type LoadedSeed } from '../seed/loaded-seed.js'
-import type { TopicSeed } from '../seed/seed.js'
-import type { RecordRun } from '../seed/seed-transactions.js'
-import { captureTopic, resourceConfigs } from './capture.js'
-import { RestoreError } from './restore-error.js'
+import { ConfigResourceType } from '../../../metadata/config/resource.ts'
+import type { LocalBrokers } from '../../diagnostics/local-broker.ts'
+import { SCHEMAS_TOPIC } from '../../schema-registry/model.ts'
+import { EMPTY_IMAGE, groupIdsOf, type Image } from '../image/image.ts'
+import type { BrokerSnapshot } from '../image/snapshot.ts'
+import { isClone, type LoadedSeed } from '../seed/loaded-seed.ts'
+import type { TopicSeed } from '../seed/seed.ts'
+import type { RecordRun } from '../seed/seed-transactions.ts'
+import { captureTopic, resourceConfigs } from './capture.ts'
+import { RestoreError } from './restore-error.ts'
 
 /** The limit on the stored records that a broker with a data directory keeps in memory for its resets. */
 export const MAX_BASELINE_BYTES = 256 * 1024 * 1024

@@ -1,7 +1,7 @@
-import { RecordState } from '../../../broker/share/run-list.js'
-import { pause } from '../../../env/time/clock.js'
-import { ConfigResourceType } from '../../../metadata/config/resource.js'
-import type { MetadataImage } from '../../../metadata/image.js'
+import { RecordState } from '../../../broker/share/run-list.ts'
+import { pause } from '../../../env/time/clock.ts'
+import { ConfigResourceType } from '../../../metadata/config/resource.ts'
+import type { MetadataImage } from '../../../metadata/image.ts'
 import {
   batchesOf,
   batchSize,
@@ -11,15 +11,15 @@ import {
   lastOffset,
   nextOffset,
   producerId,
-} from '../../../protocol/records/index.js'
-import { partitionName } from '../../../protocol/topic-partition.js'
-import { type Log, readIfRetained } from '../../../storage/log/log.js'
-import { committedOffsets, groupIds } from '../../admin/inspect/groups.js'
-import { transactionListing } from '../../admin/inspect/transactions.js'
-import { leaderState } from '../../diagnostics/inspect/leader-state.js'
-import { sharedPartitions } from '../../diagnostics/inspect/share-deliveries.js'
-import type { LocalBrokers } from '../../diagnostics/local-broker.js'
-import { IncompleteResultError } from '../checks/incomplete-result-error.js'
+} from '../../../protocol/records/index.ts'
+import { partitionName } from '../../../protocol/topic-partition.ts'
+import { type Log, readIfRetained } from '../../../storage/log/log.ts'
+import { committedOffsets, groupIds } from '../../admin/inspect/groups.ts'
+import { transactionListing } from '../../admin/inspect/transactions.ts'
+import { leaderState } from '../../diagnostics/inspect/leader-state.ts'
+import { sharedPartitions } from '../../diagnostics/inspect/share-deliveries.ts'
+import type { LocalBrokers } from '../../diagnostics/local-broker.ts'
+import { IncompleteResultError } from '../checks/incomplete-result-error.ts'
 import type {
   Image,
   ImageGroup,
@@ -28,10 +28,10 @@ import type {
   ImageShareGroup,
   ImageTopic,
   ResourceConfigs,
-} from '../image/image.js'
-import type { CleanupHold } from '../seed/cleanup-hold.js'
-import { cleanupSettings } from '../seed/cleanup-settings.js'
-import { captureSeedRecord } from '../seed/seed-tracker.js'
+} from '../image/image.ts'
+import type { CleanupHold } from '../seed/cleanup-hold.ts'
+import { cleanupSettings } from '../seed/cleanup-settings.ts'
+import { captureSeedRecord } from '../seed/seed-tracker.ts'
 
 /** The states that an image stores in place of the transient ones. */
 const SETTLED_STATES: Readonly<Partial<Record<RecordState, RecordState>>> = {

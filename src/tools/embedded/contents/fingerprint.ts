@@ -1,9 +1,9 @@
-import { ConfigResourceType } from '../../../metadata/config/resource.js'
-import type { LocalBrokers } from '../../diagnostics/local-broker.js'
-import type { Image } from '../image/image.js'
-import { contentDirectories, RESET_FILE } from '../nodes/content-files.js'
-import { jsonDigest } from '../seed/digests.js'
-import { resourceConfigs } from './capture.js'
+import { ConfigResourceType } from '../../../metadata/config/resource.ts'
+import type { LocalBrokers } from '../../diagnostics/local-broker.ts'
+import type { Image } from '../image/image.ts'
+import { contentDirectories, RESET_FILE } from '../nodes/content-files.ts'
+import { jsonDigest } from '../seed/digests.ts'
+import { resourceConfigs } from './capture.ts'
 
 /** Returns a text that changes with the contents of a broker that has this image. */
 export function fingerprintOf({ services }: LocalBrokers, image: Image): string {

@@ -1,14 +1,14 @@
 // Removes the groups that an image replaces, and writes the offsets of its own.
 
-import { RecordState } from '../../../broker/share/run-list.js'
-import { pause } from '../../../env/time/clock.js'
-import { ErrorCode, KafkaError } from '../../../protocol/errors.js'
-import { Admin } from '../../admin/admin.js'
-import { describeGroup } from '../../admin/inspect/groups.js'
-import type { GroupDescription, GroupMemberView } from '../../admin/views.js'
-import type { LocalBrokers } from '../../diagnostics/local-broker.js'
-import type { Image, ImageShareGroup } from '../image/image.js'
-import { shareGroupsWarning } from '../seed/share-groups-warning.js'
+import { RecordState } from '../../../broker/share/run-list.ts'
+import { pause } from '../../../env/time/clock.ts'
+import { ErrorCode, KafkaError } from '../../../protocol/errors.ts'
+import { Admin } from '../../admin/admin.ts'
+import { describeGroup } from '../../admin/inspect/groups.ts'
+import type { GroupDescription, GroupMemberView } from '../../admin/views.ts'
+import type { LocalBrokers } from '../../diagnostics/local-broker.ts'
+import type { Image, ImageShareGroup } from '../image/image.ts'
+import { shareGroupsWarning } from '../seed/share-groups-warning.ts'
 
 const MAX_REBALANCE_WAIT_MS = 10_000
 const REBALANCE_POLL_MS = 5

@@ -1,6 +1,6 @@
 // Writes an image's batches to the logs at their own offsets.
 
-import { KafkaError } from '../../../protocol/errors.js'
+import { KafkaError } from '../../../protocol/errors.ts'
 import {
   baseOffset,
   batchesOf,
@@ -9,11 +9,11 @@ import {
   setPartitionLeaderEpoch,
   setProducerId,
   updateChecksum,
-} from '../../../protocol/records/index.js'
-import { MAX_RELATIVE_OFFSET } from '../../../storage/index/offset-index.js'
-import { completed } from '../../../util/completed.js'
-import type { LocalBrokers } from '../../diagnostics/local-broker.js'
-import type { Image, ImagePartition } from '../image/image.js'
+} from '../../../protocol/records/index.ts'
+import { MAX_RELATIVE_OFFSET } from '../../../storage/index/offset-index.ts'
+import { completed } from '../../../util/completed.ts'
+import type { LocalBrokers } from '../../diagnostics/local-broker.ts'
+import type { Image, ImagePartition } from '../image/image.ts'
 
 /** Replicas catch up within milliseconds, unless too few of them are available. */
 const REPLICATION_TIMEOUT_MS = 5000

@@ -1,10 +1,10 @@
 // Replaces a broker's contents as one step. The previous contents are saved first, so that a failure can return to them.
 
-import type { Image } from '../image/image.js'
-import { capture, unlessOffline } from './capture.js'
-import { type InstallMode, type InstallTarget, install } from './install.js'
-import { RestoreError } from './restore-error.js'
-import type { UndoStore } from './undo.js'
+import type { Image } from '../image/image.ts'
+import { capture, unlessOffline } from './capture.ts'
+import { type InstallMode, type InstallTarget, install } from './install.ts'
+import { RestoreError } from './restore-error.ts'
+import type { UndoStore } from './undo.ts'
 
 const NO_SPACE_FOR_UNDO =
   'Cannot undo: the disk has too little space to save the current data, which would be lost. Free some space, or delete topics'

@@ -1,7 +1,7 @@
-import { baseOffset, batchesOf, setBaseOffset } from '../../../protocol/records/index.js'
-import { partitionName, type TopicPartition } from '../../../protocol/topic-partition.js'
-import type { LocalBrokers } from '../../diagnostics/local-broker.js'
-import type { Image, ImagePartition, ImageShareGroup, ImageTopic } from '../image/image.js'
+import { baseOffset, batchesOf, setBaseOffset } from '../../../protocol/records/index.ts'
+import { partitionName, type TopicPartition } from '../../../protocol/topic-partition.ts'
+import type { LocalBrokers } from '../../diagnostics/local-broker.ts'
+import type { Image, ImagePartition, ImageShareGroup, ImageTopic } from '../image/image.ts'
 
 /** Returns the distance by which a partition's offsets move, or undefined if it is left out. */
 type Shift = (partition: TopicPartition) => number | undefined

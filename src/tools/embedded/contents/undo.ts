@@ -1,16 +1,16 @@
-import { DiskError } from '../../../env/disk/disk.js'
-import type { LocalBrokers } from '../../diagnostics/local-broker.js'
-import type { Image } from '../image/image.js'
-import { readImageFile, writeImageFile } from '../image/image-file.js'
-import { toSnapshot } from '../image/snapshot.js'
+import { DiskError } from '../../../env/disk/disk.ts'
+import type { LocalBrokers } from '../../diagnostics/local-broker.ts'
+import type { Image } from '../image/image.ts'
+import { readImageFile, writeImageFile } from '../image/image-file.ts'
+import { toSnapshot } from '../image/snapshot.ts'
 import {
   type ContentDirectory,
   contentDirectories,
   PENDING_UNDO_FILE,
   TEMPORARY_UNDO_FILE,
   UNDO_FILE,
-} from '../nodes/content-files.js'
-import { recordBytes } from './capture.js'
+} from '../nodes/content-files.ts'
+import { recordBytes } from './capture.ts'
 
 /** Stores the contents before the last reset, and those before the reset that is in progress. */
 export interface UndoStore {
@@ -60,7 +60,11 @@ export class MemoryUndo implements UndoStore {
 
 /** The store in a data directory. In a cluster, any running broker can have the files. */
 export class FileUndo implements UndoStore {
-  constructor(private readonly running: () => LocalBrokers) {}
+  private readonly running: () => LocalBrokers
+
+  constructor(running: () => LocalBrokers) {
+    this.running = running
+  }
 
   saved(): Promise<Image | undefined> {
     return this.#read(UNDO_FILE)

@@ -1,19 +1,19 @@
 // A load records where its topics end. No client can write meanwhile, so an unfinished load can be removed.
 
-import { listed } from '../../../util/format.js'
-import { groupIds } from '../../admin/inspect/groups.js'
-import { OPEN_STATES, transactionListing } from '../../admin/inspect/transactions.js'
-import type { LocalBrokers } from '../../diagnostics/local-broker.js'
-import type { Image, ImagePartition, ImageTopic } from '../image/image.js'
-import { contentDirectories, LOADING_FILE } from '../nodes/content-files.js'
-import type { LoadedSeed } from '../seed/loaded-seed.js'
-import { hasHadRecords } from '../seed/seed-tracker.js'
-import { SEED_TRANSACTIONAL_ID } from '../seed/seed-transactions.js'
-import { capture, capturePartition, unlessOffline } from './capture.js'
-import { deleteGroups } from './group-state.js'
-import { type InstallTarget, install } from './install.js'
-import { restorePending } from './replace.js'
-import type { UndoStore } from './undo.js'
+import { listed } from '../../../util/format.ts'
+import { groupIds } from '../../admin/inspect/groups.ts'
+import { OPEN_STATES, transactionListing } from '../../admin/inspect/transactions.ts'
+import type { LocalBrokers } from '../../diagnostics/local-broker.ts'
+import type { Image, ImagePartition, ImageTopic } from '../image/image.ts'
+import { contentDirectories, LOADING_FILE } from '../nodes/content-files.ts'
+import type { LoadedSeed } from '../seed/loaded-seed.ts'
+import { hasHadRecords } from '../seed/seed-tracker.ts'
+import { SEED_TRANSACTIONAL_ID } from '../seed/seed-transactions.ts'
+import { capture, capturePartition, unlessOffline } from './capture.ts'
+import { deleteGroups } from './group-state.ts'
+import { type InstallTarget, install } from './install.ts'
+import { restorePending } from './replace.ts'
+import type { UndoStore } from './undo.ts'
 
 const MAX_NAMED_TOPICS = 20
 

@@ -1,20 +1,20 @@
 // Finds what would make an installation fail, before it deletes anything.
 
-import { RESTORE_CLIENT_ID } from '../../../controller/channel.js'
-import { WorkBudget } from '../../../env/time/scheduler.js'
-import { requireTopicName } from '../../../metadata/topic-name.js'
+import { RESTORE_CLIENT_ID } from '../../../controller/channel.ts'
+import { WorkBudget } from '../../../env/time/scheduler.ts'
+import { requireTopicName } from '../../../metadata/topic-name.ts'
 import {
   baseOffset,
   batchesOf,
   batchSize,
   isChecksumValid,
   nextOffset,
-} from '../../../protocol/records/index.js'
-import { partitionName } from '../../../protocol/topic-partition.js'
-import { Admin } from '../../admin/admin.js'
-import type { LocalBrokers } from '../../diagnostics/local-broker.js'
-import type { Image, ImagePartition, ImageTopic } from '../image/image.js'
-import { recordBytes } from './capture.js'
+} from '../../../protocol/records/index.ts'
+import { partitionName } from '../../../protocol/topic-partition.ts'
+import { Admin } from '../../admin/admin.ts'
+import type { LocalBrokers } from '../../diagnostics/local-broker.ts'
+import type { Image, ImagePartition, ImageTopic } from '../image/image.ts'
+import { recordBytes } from './capture.ts'
 
 /** The number of slices that are checked between two event-loop iterations. */
 const SLICES_PER_ITERATION = 32

@@ -1,11 +1,11 @@
-import type { Logger } from '../../../env/logger.js'
-import type { HttpHandler, HttpLimits, HttpListener, HttpResponse } from '../../../env/net/http.js'
-import { NetworkError } from '../../../env/net/network.js'
-import { systemHttp } from '../../../env/net/node-http.js'
-import { systemRandom } from '../../../env/random.js'
-import type { BrokerConfig } from '../../../metadata/config/broker-config.js'
-import { CONTROL_TOKEN_VARIABLE } from '../options/control-token.js'
-import { API_HEADER, API_VERSION, CONSOLE_PATH, KAFKA_PATH } from './endpoint.js'
+import type { Logger } from '../../../env/logger.ts'
+import type { HttpHandler, HttpLimits, HttpListener, HttpResponse } from '../../../env/net/http.ts'
+import { NetworkError } from '../../../env/net/network.ts'
+import { systemHttp } from '../../../env/net/node-http.ts'
+import { systemRandom } from '../../../env/random.ts'
+import type { BrokerConfig } from '../../../metadata/config/broker-config.ts'
+import { CONTROL_TOKEN_VARIABLE } from '../options/control-token.ts'
+import { API_HEADER, API_VERSION, CONSOLE_PATH, KAFKA_PATH } from './endpoint.ts'
 
 /** A fixed port, because containers must declare the ports that they expose. */
 const CONTAINER_PORT = 9080
@@ -126,7 +126,7 @@ async function guarded(
   try {
     const inside = await handler()
     if (token === undefined) return inside
-    const { TokenGuard } = await import('./token-guard.js')
+    const { TokenGuard } = await import('./token-guard.ts')
     const api = { token: controlToken ?? token, refusal: UNAUTHORIZED }
     return new TokenGuard(inside, token, controlPort === undefined ? undefined : api)
   } catch (error) {

@@ -4,8 +4,8 @@ import {
   RecordModel,
   recordFields,
   recordModel,
-} from '../../admin/models.js'
-import type { ShareRecordView } from '../../admin/views.js'
+} from '../../admin/models.ts'
+import type { ShareRecordView } from '../../admin/views.ts'
 import {
   anyObject,
   either,
@@ -19,11 +19,11 @@ import {
   oneOf,
   type Schema,
   text,
-} from '../../http/schema.js'
-import type { WaitFinding } from '../api/test-warnings.js'
-import { faultKinds } from '../faults/check-spec.js'
-import type { FaultSpec } from '../faults/fault-spec.js'
-import { PROFILE_NAMES } from '../options/profiles.js'
+} from '../../http/schema.ts'
+import type { WaitFinding } from '../api/test-warnings.ts'
+import { faultKinds } from '../faults/check-spec.ts'
+import type { FaultSpec } from '../faults/fault-spec.ts'
+import { PROFILE_NAMES } from '../options/profiles.ts'
 
 /** JSON schemas of the control API's requests and responses. */
 

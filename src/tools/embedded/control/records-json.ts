@@ -1,6 +1,6 @@
-import { heapLimitBytes } from '../../../env/process/heap.js'
-import { stringifySigned } from '../../../util/stringify.js'
-import { HttpError } from '../../http/http-error.js'
+import { heapLimitBytes } from '../../../env/process/heap.ts'
+import { stringifySigned } from '../../../util/stringify.ts'
+import { HttpError } from '../../http/http-error.ts'
 
 /** The limit on a response's text, as a share of the heap, which holds up to two copies of it. */
 const HEAP_SHARE = 1 / 8

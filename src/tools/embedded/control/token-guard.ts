@@ -1,8 +1,8 @@
-import type { HttpHandler, HttpHead, HttpRequest, HttpResponse } from '../../../env/net/http.js'
-import { isSameSecret } from '../../../env/secret.js'
-import { requireLocalHost } from '../../http/admission.js'
-import { HttpError } from '../../http/http-error.js'
-import { CONSOLE_PATH } from './endpoint.js'
+import type { HttpHandler, HttpHead, HttpRequest, HttpResponse } from '../../../env/net/http.ts'
+import { isSameSecret } from '../../../env/secret.ts'
+import { requireLocalHost } from '../../http/admission.ts'
+import { HttpError } from '../../http/http-error.ts'
+import { CONSOLE_PATH } from './endpoint.ts'
 
 const PAGE = `${CONSOLE_PATH}/`
 const API = `${PAGE}api/`
@@ -28,11 +28,15 @@ export interface ApiToken {
  * cookie, which removes it from the address bar. Programs send `Authorization: Bearer TOKEN`.
  */
 export class TokenGuard implements HttpHandler {
-  constructor(
-    private readonly inside: HttpHandler,
-    private readonly token: string,
-    private readonly api?: ApiToken,
-  ) {}
+  private readonly inside: HttpHandler
+  private readonly token: string
+  private readonly api: ApiToken | undefined
+
+  constructor(inside: HttpHandler, token: string, api?: ApiToken) {
+    this.inside = inside
+    this.token = token
+    this.api = api
+  }
 
   admit(head: HttpHead): ReturnType<HttpHandler['admit']> {
     const [path = '', query = ''] = head.target.split('?', 2)

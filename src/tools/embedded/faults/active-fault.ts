@@ -1,11 +1,11 @@
-import { type Random, seededRandom } from '../../../env/random.js'
-import type { Clock } from '../../../env/time/clock.js'
-import type { Peer } from '../../../network/handler.js'
-import { WaitTimeoutError } from '../checks/errors.js'
-import { DEFAULT_WAIT_MS } from '../checks/wait-timeout.js'
-import { checkFaultSpec } from './check-spec.js'
-import type { FaultSpec, FaultTriggers } from './fault-spec.js'
-import type { Fault } from './faults.js'
+import { type Random, seededRandom } from '../../../env/random.ts'
+import type { Clock } from '../../../env/time/clock.ts'
+import type { Peer } from '../../../network/handler.ts'
+import { WaitTimeoutError } from '../checks/errors.ts'
+import { DEFAULT_WAIT_MS } from '../checks/wait-timeout.ts'
+import { checkFaultSpec } from './check-spec.ts'
+import type { FaultSpec, FaultTriggers } from './fault-spec.ts'
+import type { Fault } from './faults.ts'
 
 const DEFAULT_SEED = 1
 
@@ -41,8 +41,10 @@ export class ActiveFault implements Fault {
   #stopped: Promise<void> | undefined
   readonly #holds = new Set<(how: WaitEnd) => void>()
   readonly #hitListeners = new Set<() => void>()
+  private readonly options: ActiveFaultOptions
 
-  constructor(private readonly options: ActiveFaultOptions) {
+  constructor(options: ActiveFaultOptions) {
+    this.options = options
     this.id = options.id
     this.#spec = options.spec
     this.ready = options.ready ?? Promise.resolve()

@@ -1,10 +1,10 @@
-import { ApiKey, type ApiName } from '../../../protocol/api-keys.js'
-import { ErrorCode, type ErrorName } from '../../../protocol/errors.js'
-import { nameMatcher } from '../../../protocol/name-matcher.js'
-import { withOptionNames } from '../../../util/error-message.js'
-import { type HttpSelector, isHttpSelector } from '../../diagnostics/http-selector.js'
-import { nearestOf } from '../checks/summaries.js'
-import type { ApiSelector, FaultKind, FaultSpec } from './fault-spec.js'
+import { ApiKey, type ApiName } from '../../../protocol/api-keys.ts'
+import { ErrorCode, type ErrorName } from '../../../protocol/errors.ts'
+import { nameMatcher } from '../../../protocol/name-matcher.ts'
+import { withOptionNames } from '../../../util/error-message.ts'
+import { type HttpSelector, isHttpSelector } from '../../diagnostics/http-selector.ts'
+import { nearestOf } from '../checks/summaries.ts'
+import type { ApiSelector, FaultKind, FaultSpec } from './fault-spec.ts'
 
 type Check = (value: unknown) => boolean
 

@@ -1,5 +1,5 @@
-import type { AnyField, EntityType, Fields } from '../../../protocol/codec/field.js'
-import { includes } from '../../../protocol/codec/index.js'
+import type { AnyField, EntityType, Fields } from '../../../protocol/codec/field.ts'
+import { includes } from '../../../protocol/codec/index.ts'
 
 /** The kind of entity that an entry of a request or response refers to. */
 export type EntityKind = 'topic' | 'partition' | 'group' | 'transactionalId'
@@ -70,15 +70,19 @@ export type TopicNames = (topicId: string) => string | undefined
 
 /** Finds the entities that message entries refer to. */
 export class EntityReader {
+  private readonly topicNames: TopicNames
+  private readonly version: number
+  private readonly coordinatorKeyType
+
   /**
    * @param version the API version; fields that it lacks are ignored
    * @param coordinatorKeyType FindCoordinator's `keyType`, which is outside the entries
    */
-  constructor(
-    private readonly topicNames: TopicNames,
-    private readonly version: number,
-    private readonly coordinatorKeyType = 0,
-  ) {}
+  constructor(topicNames: TopicNames, version: number, coordinatorKeyType = 0) {
+    this.topicNames = topicNames
+    this.version = version
+    this.coordinatorKeyType = coordinatorKeyType
+  }
 
   /** Returns the entities of a struct in `arrayName`. Topic ids are resolved to names. */
   entities(arrayName: string, fields: Fields, value: Struct): Entity[] {

@@ -1,7 +1,7 @@
-import { type AnyField, structFields, type WireType } from '../../../protocol/codec/field.js'
-import type { AnyMessage, Fields } from '../../../protocol/codec/index.js'
-import { ZERO_UUID } from '../../../protocol/codec/index.js'
-import { ErrorCode } from '../../../protocol/errors.js'
+import { type AnyField, structFields, type WireType } from '../../../protocol/codec/field.ts'
+import type { AnyMessage, Fields } from '../../../protocol/codec/index.ts'
+import { ZERO_UUID } from '../../../protocol/codec/index.ts'
+import { ErrorCode } from '../../../protocol/errors.ts'
 import {
   type Entity,
   type EntityKind,
@@ -9,7 +9,7 @@ import {
   identityOf,
   isEntryArray,
   type Struct,
-} from './entities.js'
+} from './entities.ts'
 
 /** Fields that hold an entry's result. Other fields that end in `ErrorCode` only add detail. */
 const ERROR_CODES = new Set(['errorCode', 'partitionErrorCode'])
@@ -160,12 +160,22 @@ export function entriesFor(
 }
 
 class EntryMirror {
+  private readonly request: AnyMessage
+  private readonly response: AnyMessage
+  private readonly reader: EntityReader
+  private readonly error: InjectedError
+
   constructor(
-    private readonly request: AnyMessage,
-    private readonly response: AnyMessage,
-    private readonly reader: EntityReader,
-    private readonly error: InjectedError,
-  ) {}
+    request: AnyMessage,
+    response: AnyMessage,
+    reader: EntityReader,
+    error: InjectedError,
+  ) {
+    this.request = request
+    this.response = response
+    this.reader = reader
+    this.error = error
+  }
 
   entries(requested: Struct): Struct {
     return this.#arrays(this.request.fields, requested, this.response.fields)

@@ -3,14 +3,14 @@ import {
   type HandlerResponse,
   NO_RESPONSE,
   releaseResponse,
-} from '../../../network/handler.js'
-import type { Exchange, Proceed } from '../../../network/interceptor.js'
-import { ErrorCode, errorName } from '../../../protocol/errors.js'
-import type { ActiveFault, WaitEnd } from './active-fault.js'
-import { errorCodeOf } from './check-spec.js'
-import type { FaultAction, FaultKind } from './fault-spec.js'
-import { injectError } from './inject-error.js'
-import type { Match, RequestMatcher } from './request-matcher.js'
+} from '../../../network/handler.ts'
+import type { Exchange, Proceed } from '../../../network/interceptor.ts'
+import { ErrorCode, errorName } from '../../../protocol/errors.ts'
+import type { ActiveFault, WaitEnd } from './active-fault.ts'
+import { errorCodeOf } from './check-spec.ts'
+import type { FaultAction, FaultKind } from './fault-spec.ts'
+import { injectError } from './inject-error.ts'
+import type { Match, RequestMatcher } from './request-matcher.ts'
 
 /** A fault and a request that it may fire on. */
 export interface Call {

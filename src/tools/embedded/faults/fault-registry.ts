@@ -1,18 +1,18 @@
-import type { Logger } from '../../../env/logger.js'
-import type { HttpRequest, HttpResponse } from '../../../env/net/http.js'
-import type { Clock } from '../../../env/time/clock.js'
-import type { Handler, HandlerResponse, RequestContext } from '../../../network/handler.js'
-import type { Exchange, Proceed, RequestInterceptor } from '../../../network/interceptor.js'
-import { ApiKey } from '../../../protocol/api-keys.js'
-import type { Versions } from '../../../protocol/codec/index.js'
-import { ErrorCode, type ErrorName, KafkaError } from '../../../protocol/errors.js'
-import type { NameSelector } from '../../../protocol/name-matcher.js'
-import { isPromise } from '../../../util/is-promise.js'
-import { isBrokerClientId } from '../../capture/inter-broker.js'
-import type { UsageChecks } from '../checks/usage-checks.js'
-import { ActiveFault, describeFault } from './active-fault.js'
-import { checkFaultSpec, kindRules } from './check-spec.js'
-import { AROUND, applyFault } from './fault-handlers.js'
+import type { Logger } from '../../../env/logger.ts'
+import type { HttpRequest, HttpResponse } from '../../../env/net/http.ts'
+import type { Clock } from '../../../env/time/clock.ts'
+import type { Handler, HandlerResponse, RequestContext } from '../../../network/handler.ts'
+import type { Exchange, Proceed, RequestInterceptor } from '../../../network/interceptor.ts'
+import { ApiKey } from '../../../protocol/api-keys.ts'
+import type { Versions } from '../../../protocol/codec/index.ts'
+import { ErrorCode, type ErrorName, KafkaError } from '../../../protocol/errors.ts'
+import type { NameSelector } from '../../../protocol/name-matcher.ts'
+import { isPromise } from '../../../util/is-promise.ts'
+import { isBrokerClientId } from '../../capture/inter-broker.ts'
+import type { UsageChecks } from '../checks/usage-checks.ts'
+import { ActiveFault, describeFault } from './active-fault.ts'
+import { checkFaultSpec, kindRules } from './check-spec.ts'
+import { AROUND, applyFault } from './fault-handlers.ts'
 import type {
   ApiSelector,
   CertificateProblem,
@@ -23,15 +23,15 @@ import type {
   FaultSelectors,
   FaultSpec,
   FaultTriggers,
-} from './fault-spec.js'
-import type { EvictedMembers, Fault, Faults, LockedRecords, RedeliveredRecords } from './faults.js'
-import { type ControlledFetch, FetchControls } from './fetch-controls.js'
-import { applyFetchFault } from './fetch-faults.js'
-import type { GroupFaults } from './group-faults.js'
-import { HttpFaults } from './http-faults.js'
-import { type PeriodicRequest, PeriodicRequests, selectsRepetition } from './periodic-requests.js'
-import { type BrokerKnowledge, FETCHES, type Match, RequestMatcher } from './request-matcher.js'
-import { cappedVersions, cappingOf, type VersionCapping } from './version-capping.js'
+} from './fault-spec.ts'
+import type { EvictedMembers, Fault, Faults, LockedRecords, RedeliveredRecords } from './faults.ts'
+import { type ControlledFetch, FetchControls } from './fetch-controls.ts'
+import { applyFetchFault } from './fetch-faults.ts'
+import type { GroupFaults } from './group-faults.ts'
+import { HttpFaults } from './http-faults.ts'
+import { type PeriodicRequest, PeriodicRequests, selectsRepetition } from './periodic-requests.ts'
+import { type BrokerKnowledge, FETCHES, type Match, RequestMatcher } from './request-matcher.ts'
+import { cappedVersions, cappingOf, type VersionCapping } from './version-capping.ts'
 
 /**
  * The effects of faults other than on requests. Each applies to the broker with the given node id, or to all

@@ -1,7 +1,7 @@
-import type { ApiName } from '../../../protocol/api-keys.js'
-import type { ErrorName } from '../../../protocol/errors.js'
-import type { NameSelector } from '../../../protocol/name-matcher.js'
-import type { HttpSelector } from '../../diagnostics/http-selector.js'
+import type { ApiName } from '../../../protocol/api-keys.ts'
+import type { ErrorName } from '../../../protocol/errors.ts'
+import type { NameSelector } from '../../../protocol/name-matcher.ts'
+import type { HttpSelector } from '../../diagnostics/http-selector.ts'
 
 /** One Kafka API, several, or `*` for all; or schema registry requests, by method and path. */
 export type ApiSelector =

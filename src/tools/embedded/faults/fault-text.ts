@@ -1,6 +1,6 @@
-import { isDecimal } from '../../../util/input-values.js'
-import { faultKinds } from './check-spec.js'
-import type { FaultKind, FaultSpec } from './fault-spec.js'
+import { isDecimal } from '../../../util/input-values.ts'
+import { faultKinds } from './check-spec.ts'
+import type { FaultKind, FaultSpec } from './fault-spec.ts'
 
 /** The positional arguments of each fault kind, in order. */
 const POSITIONS: Readonly<Partial<Record<FaultKind, readonly string[]>>> = {

@@ -1,5 +1,5 @@
-import type { ErrorName } from '../../../protocol/errors.js'
-import type { NameSelector } from '../../../protocol/name-matcher.js'
+import type { ErrorName } from '../../../protocol/errors.ts'
+import type { NameSelector } from '../../../protocol/name-matcher.ts'
 import type {
   ApiSelector,
   CertificateProblem,
@@ -7,7 +7,7 @@ import type {
   FaultOptions,
   FaultSelectors,
   FaultSpec,
-} from './fault-spec.js'
+} from './fault-spec.ts'
 
 /** Selects records acquired by share group members (default: all). */
 export interface LockedRecords {

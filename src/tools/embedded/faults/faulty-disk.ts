@@ -10,8 +10,8 @@ import {
   type DiskStat,
   type FileRegions,
   type RenameOptions,
-} from '../../../env/disk/disk.js'
-import type { DiskOperation } from './fault-spec.js'
+} from '../../../env/disk/disk.ts'
+import type { DiskOperation } from './fault-spec.ts'
 
 /** Called before each operation. @returns the error to inject, or undefined to proceed */
 export type DiskFault = (operation: DiskOperation, path: string) => DiskError | undefined
@@ -19,8 +19,11 @@ export type DiskFault = (operation: DiskOperation, path: string) => DiskError | 
 /** Wraps a disk and injects errors into its operations. */
 export class FaultyDisk implements Disk {
   readonly #faults = new Set<DiskFault>()
+  private readonly disk: Disk
 
-  constructor(private readonly disk: Disk) {}
+  constructor(disk: Disk) {
+    this.disk = disk
+  }
 
   get isMemoryStore(): boolean {
     return this.disk.isMemoryStore === true
@@ -136,11 +139,12 @@ class FaultyFile implements DiskFile {
   #inFlight = 0
   /** Failures that wait for earlier operations, each with the number still in flight. */
   readonly #failures: { left: number; readonly fail: () => void }[] = []
+  private readonly file: DiskFile
+  private readonly disk: FaultyDisk
 
-  constructor(
-    private readonly file: DiskFile,
-    private readonly disk: FaultyDisk,
-  ) {
+  constructor(file: DiskFile, disk: FaultyDisk) {
+    this.file = file
+    this.disk = disk
     this.path = file.path
   }
 

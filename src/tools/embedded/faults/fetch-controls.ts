@@ -1,8 +1,8 @@
-import type { FetchControl, HandlerResponse, Peer } from '../../../network/handler.js'
-import type { Exchange } from '../../../network/interceptor.js'
-import { isPromise } from '../../../util/is-promise.js'
-import type { ActiveFault } from './active-fault.js'
-import type { RequestMatcher } from './request-matcher.js'
+import type { FetchControl, HandlerResponse, Peer } from '../../../network/handler.ts'
+import type { Exchange } from '../../../network/interceptor.ts'
+import { isPromise } from '../../../util/is-promise.ts'
+import type { ActiveFault } from './active-fault.ts'
+import type { RequestMatcher } from './request-matcher.ts'
 
 type Response = HandlerResponse<unknown> | Promise<HandlerResponse<unknown>>
 

@@ -4,15 +4,15 @@ import {
   NO_RESPONSE,
   PooledResponse,
   releaseResponse,
-} from '../../../network/handler.js'
-import { ApiKey } from '../../../protocol/api-keys.js'
-import { fetchingReplica } from '../../../protocol/fetch-replica.js'
-import { batchSize, MAGIC_V2, magic } from '../../../protocol/records/index.js'
-import type { FetchRequest, FetchResponse } from '../../../protocol/schema/fetch.js'
-import { errorCodeOf } from './check-spec.js'
-import type { Struct } from './entities.js'
-import { applyFault, type Call } from './fault-handlers.js'
-import type { ControlledFetch, FetchControls } from './fetch-controls.js'
+} from '../../../network/handler.ts'
+import { ApiKey } from '../../../protocol/api-keys.ts'
+import { fetchingReplica } from '../../../protocol/fetch-replica.ts'
+import { batchSize, MAGIC_V2, magic } from '../../../protocol/records/index.ts'
+import type { FetchRequest, FetchResponse } from '../../../protocol/schema/fetch.ts'
+import { errorCodeOf } from './check-spec.ts'
+import type { Struct } from './entities.ts'
+import { applyFault, type Call } from './fault-handlers.ts'
+import type { ControlledFetch, FetchControls } from './fetch-controls.ts'
 
 type Response = HandlerResponse<unknown>
 type FetchedPartition = FetchResponse['responses'][number]['partitions'][number]

@@ -1,22 +1,23 @@
-import { ErrorCode, KafkaError } from '../../../protocol/errors.js'
-import { nameMatcher } from '../../../protocol/name-matcher.js'
-import { isRegExp } from '../../../util/realms.js'
-import { Admin } from '../../admin/admin.js'
-import { committedOffsets, describeGroup, groupIds } from '../../admin/inspect/groups.js'
-import type { GroupDescription, OffsetToCommit } from '../../admin/views.js'
-import type { LocalBrokers } from '../../diagnostics/local-broker.js'
-import { nearestOf } from '../checks/summaries.js'
-import type { EvictedMembers, RedeliveredRecords } from './faults.js'
-import type { RequestGate } from './request-gate.js'
+import { ErrorCode, KafkaError } from '../../../protocol/errors.ts'
+import { nameMatcher } from '../../../protocol/name-matcher.ts'
+import { isRegExp } from '../../../util/realms.ts'
+import { Admin } from '../../admin/admin.ts'
+import { committedOffsets, describeGroup, groupIds } from '../../admin/inspect/groups.ts'
+import type { GroupDescription, OffsetToCommit } from '../../admin/views.ts'
+import type { LocalBrokers } from '../../diagnostics/local-broker.ts'
+import { nearestOf } from '../checks/summaries.ts'
+import type { EvictedMembers, RedeliveredRecords } from './faults.ts'
+import type { RequestGate } from './request-gate.ts'
 
 /** One-time disturbances of a group. `Faults` documents the methods. */
 export class GroupFaults {
   readonly #admin: Admin
+  private readonly running: () => LocalBrokers
+  private readonly gate: Pick<RequestGate, 'closedDuring'>
 
-  constructor(
-    private readonly running: () => LocalBrokers,
-    private readonly gate: Pick<RequestGate, 'closedDuring'>,
-  ) {
+  constructor(running: () => LocalBrokers, gate: Pick<RequestGate, 'closedDuring'>) {
+    this.running = running
+    this.gate = gate
     this.#admin = new Admin(running)
   }
 

@@ -1,8 +1,8 @@
-import type { HttpRequest, HttpResponse } from '../../../env/net/http.js'
-import { httpMatcher } from '../../diagnostics/http-selector.js'
-import type { ActiveFault } from './active-fault.js'
-import { httpApis, statusOf } from './check-spec.js'
-import type { FaultAction } from './fault-spec.js'
+import type { HttpRequest, HttpResponse } from '../../../env/net/http.ts'
+import { httpMatcher } from '../../diagnostics/http-selector.ts'
+import type { ActiveFault } from './active-fault.ts'
+import { httpApis, statusOf } from './check-spec.ts'
+import type { FaultAction } from './fault-spec.ts'
 
 /** Undefined closes the connection without a response. */
 type Outcome = Promise<HttpResponse | undefined>
@@ -18,8 +18,11 @@ const MEDIA_TYPE = 'application/vnd.schemaregistry.v1+json'
 /** Applies faults to schema registry requests. */
 export class HttpFaults {
   #faults: readonly HttpFault[] = []
+  private readonly onFire: (request: HttpRequest, fault: ActiveFault) => void
 
-  constructor(private readonly onFire: (request: HttpRequest, fault: ActiveFault) => void) {}
+  constructor(onFire: (request: HttpRequest, fault: ActiveFault) => void) {
+    this.onFire = onFire
+  }
 
   /** @returns false if the fault is not for the schema registry */
   add(fault: ActiveFault): boolean {

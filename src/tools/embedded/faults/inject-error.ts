@@ -4,22 +4,22 @@ import {
   NO_RESPONSE,
   PooledResponse,
   releaseResponse,
-} from '../../../network/handler.js'
-import type { Exchange, Proceed } from '../../../network/interceptor.js'
-import { ApiKey } from '../../../protocol/api-keys.js'
-import { type ErrorCode, KafkaError } from '../../../protocol/errors.js'
-import type { MetadataResponse } from '../../../protocol/schema/metadata.js'
-import type { Struct } from './entities.js'
+} from '../../../network/handler.ts'
+import type { Exchange, Proceed } from '../../../network/interceptor.ts'
+import { ApiKey } from '../../../protocol/api-keys.ts'
+import { type ErrorCode, KafkaError } from '../../../protocol/errors.ts'
+import type { MetadataResponse } from '../../../protocol/schema/metadata.ts'
+import type { Struct } from './entities.ts'
 import {
   entriesFor,
   failEntries,
   hasEntryErrors,
   type InjectedError,
   withoutFailures,
-} from './error-entries.js'
-import type { FaultMoment } from './fault-spec.js'
-import type { Match, RequestMatcher } from './request-matcher.js'
-import { mergeMessages } from './split.js'
+} from './error-entries.ts'
+import type { FaultMoment } from './fault-spec.ts'
+import type { Match, RequestMatcher } from './request-matcher.ts'
+import { mergeMessages } from './split.ts'
 
 export interface Injection {
   readonly exchange: Exchange

@@ -1,13 +1,13 @@
-import type { Peer } from '../../../network/handler.js'
-import type { Exchange } from '../../../network/interceptor.js'
-import { ApiKey } from '../../../protocol/api-keys.js'
-import { fetchingReplica } from '../../../protocol/fetch-replica.js'
-import type { FetchRequest } from '../../../protocol/schema/fetch.js'
-import type { ShareFetchRequest } from '../../../protocol/schema/share-fetch.js'
-import { evictOldest } from '../../diagnostics/history/bounds.js'
-import type { TopicNames } from './entities.js'
-import type { FaultSpec } from './fault-spec.js'
-import { FETCHES, type RequestHead, type RequestMatcher } from './request-matcher.js'
+import type { Peer } from '../../../network/handler.ts'
+import type { Exchange } from '../../../network/interceptor.ts'
+import { ApiKey } from '../../../protocol/api-keys.ts'
+import { fetchingReplica } from '../../../protocol/fetch-replica.ts'
+import type { FetchRequest } from '../../../protocol/schema/fetch.ts'
+import type { ShareFetchRequest } from '../../../protocol/schema/share-fetch.ts'
+import { evictOldest } from '../../diagnostics/history/bounds.ts'
+import type { TopicNames } from './entities.ts'
+import type { FaultSpec } from './fault-spec.ts'
+import { FETCHES, type RequestHead, type RequestMatcher } from './request-matcher.ts'
 
 /** Maximum number of connections, and of each one's requests, topics and partitions. The oldest are evicted. */
 const MAX_TRACKED = 1000
@@ -31,8 +31,11 @@ export interface PeriodicRequest extends RequestHead {
 /** Tracks the requests that clients send without any action of the test. */
 export class PeriodicRequests {
   readonly #byPeer = new Map<Peer, Map<string, PeriodicRequest>>()
+  private readonly topicNames: TopicNames
 
-  constructor(private readonly topicNames: TopicNames) {}
+  constructor(topicNames: TopicNames) {
+    this.topicNames = topicNames
+  }
 
   /** Includes those of connections that the broker has closed, because their clients reconnect. */
   get all(): readonly PeriodicRequest[] {

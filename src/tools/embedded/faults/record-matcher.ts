@@ -1,8 +1,8 @@
-import { KafkaError } from '../../../protocol/errors.js'
-import { nameMatcher, type OnPatternTimeout } from '../../../protocol/name-matcher.js'
-import { batchesOf, isControl, MAGIC_V2, magic } from '../../../protocol/records/batch.js'
-import { type LogRecord, recordsOf } from '../../../protocol/records/record.js'
-import type { FaultSelectors } from './fault-spec.js'
+import { KafkaError } from '../../../protocol/errors.ts'
+import { nameMatcher, type OnPatternTimeout } from '../../../protocol/name-matcher.ts'
+import { batchesOf, isControl, MAGIC_V2, magic } from '../../../protocol/records/batch.ts'
+import { type LogRecord, recordsOf } from '../../../protocol/records/record.ts'
+import type { FaultSelectors } from './fault-spec.ts'
 
 /** Limit on the decompressed size of a batch. A larger one matches no selector. */
 const MAX_BATCH_BYTES = 64 * 1024 * 1024

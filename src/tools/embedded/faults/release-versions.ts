@@ -1,6 +1,6 @@
-import { RELEASE_SETTING } from '../../../metadata/config/release-configs.js'
-import { ApiKey, type ApiName } from '../../../protocol/api-keys.js'
-import { parseVersions, type Versions, type VersionText } from '../../../protocol/codec/versions.js'
+import { RELEASE_SETTING } from '../../../metadata/config/release-configs.ts'
+import { ApiKey, type ApiName } from '../../../protocol/api-keys.ts'
+import { parseVersions, type Versions, type VersionText } from '../../../protocol/codec/versions.ts'
 
 /**
  * The API versions that Apache Kafka brokers advertise, as `release:range` for each release that changed

@@ -1,7 +1,7 @@
-import type { HandlerResponse } from '../../../network/handler.js'
-import type { Exchange, Proceed, RequestInterceptor } from '../../../network/interceptor.js'
-import { ApiKey } from '../../../protocol/api-keys.js'
-import { isPromise } from '../../../util/is-promise.js'
+import type { HandlerResponse } from '../../../network/handler.ts'
+import type { Exchange, Proceed, RequestInterceptor } from '../../../network/interceptor.ts'
+import { ApiKey } from '../../../protocol/api-keys.ts'
+import { isPromise } from '../../../util/is-promise.ts'
 
 /** Requests that can wait indefinitely for other members or for records. */
 const LONG_POLLS: ReadonlySet<number> = new Set([

@@ -1,25 +1,25 @@
-import type { RequestContext } from '../../../network/handler.js'
-import type { Exchange } from '../../../network/interceptor.js'
-import { ApiKey } from '../../../protocol/api-keys.js'
-import type { AnyMessage, Fields } from '../../../protocol/codec/index.js'
+import type { RequestContext } from '../../../network/handler.ts'
+import type { Exchange } from '../../../network/interceptor.ts'
+import { ApiKey } from '../../../protocol/api-keys.ts'
+import type { AnyMessage, Fields } from '../../../protocol/codec/index.ts'
 import {
   type NameSelector,
   nameMatcher,
   type OnPatternTimeout,
-} from '../../../protocol/name-matcher.js'
-import type { ProduceRequest } from '../../../protocol/schema/produce.js'
-import type { ShareFetchRequest } from '../../../protocol/schema/share-fetch.js'
-import { selectedApis } from './check-spec.js'
+} from '../../../protocol/name-matcher.ts'
+import type { ProduceRequest } from '../../../protocol/schema/produce.ts'
+import type { ShareFetchRequest } from '../../../protocol/schema/share-fetch.ts'
+import { selectedApis } from './check-spec.ts'
 import {
   type EntityKind,
   EntityReader,
   isEntryArray,
   type Struct,
   type TopicNames,
-} from './entities.js'
-import type { ApiSelector, FaultSelectors, FaultSpec } from './fault-spec.js'
-import { type RecordMatcher, recordMatcher } from './record-matcher.js'
-import { type EntitySelection, MessageSplitter, type Split } from './split.js'
+} from './entities.ts'
+import type { ApiSelector, FaultSelectors, FaultSpec } from './fault-spec.ts'
+import { type RecordMatcher, recordMatcher } from './record-matcher.ts'
+import { type EntitySelection, MessageSplitter, type Split } from './split.ts'
 
 /** The part of a request that a fault applies to. */
 export type Match =
@@ -64,12 +64,14 @@ export class RequestMatcher {
   /** The selection for each Produce request, whose records may be gone when its response is split. */
   readonly #produced = new WeakMap<RequestContext, EntitySelection>()
   #hasReportedClientId = false
+  readonly broker: BrokerKnowledge
 
   constructor(
     spec: FaultSpec,
-    readonly broker: BrokerKnowledge,
+    broker: BrokerKnowledge,
     api: ApiSelector = 'api' in spec ? spec.api : '*',
   ) {
+    this.broker = broker
     this.#apis = selectedApis(api)
     this.#isClient =
       spec.clientId === undefined ? undefined : nameMatcher(spec.clientId, broker.onPatternTimeout)

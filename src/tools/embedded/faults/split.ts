@@ -1,6 +1,6 @@
-import { type AnyField, structFields } from '../../../protocol/codec/field.js'
-import type { AnyMessage, Fields } from '../../../protocol/codec/index.js'
-import { type EntityKind, type EntityReader, isEntryArray, type Struct } from './entities.js'
+import { type AnyField, structFields } from '../../../protocol/codec/field.ts'
+import type { AnyMessage, Fields } from '../../../protocol/codec/index.ts'
+import { type EntityKind, type EntityReader, isEntryArray, type Struct } from './entities.ts'
 
 /** A predicate for each kind of entity that has a selector. A partition's also receives its topic. */
 export type EntitySelection = Partial<
@@ -22,10 +22,13 @@ type Pending = readonly EntityKind[]
  * selected when these match every selector.
  */
 export class MessageSplitter {
-  constructor(
-    private readonly reader: EntityReader,
-    private readonly selection: EntitySelection,
-  ) {}
+  private readonly reader: EntityReader
+  private readonly selection: EntitySelection
+
+  constructor(reader: EntityReader, selection: EntitySelection) {
+    this.reader = reader
+    this.selection = selection
+  }
 
   split(message: AnyMessage, value: unknown): Split<Struct> {
     const pending = Object.keys(this.selection) as EntityKind[]

@@ -1,11 +1,11 @@
-import { TRANSACTION_VERSION } from '../../../metadata/features.js'
-import { CLOSE_CONNECTION, type HandlerResponse, NO_RESPONSE } from '../../../network/handler.js'
-import { ApiKey, type ApiName } from '../../../protocol/api-keys.js'
-import { NO_VERSIONS, type Versions } from '../../../protocol/codec/index.js'
-import type { ApiVersionsResponse } from '../../../protocol/schema/api-versions.js'
-import { selectedApis } from './check-spec.js'
-import type { FaultSpec } from './fault-spec.js'
-import { releaseVersions } from './release-versions.js'
+import { TRANSACTION_VERSION } from '../../../metadata/features.ts'
+import { CLOSE_CONNECTION, type HandlerResponse, NO_RESPONSE } from '../../../network/handler.ts'
+import { ApiKey, type ApiName } from '../../../protocol/api-keys.ts'
+import { NO_VERSIONS, type Versions } from '../../../protocol/codec/index.ts'
+import type { ApiVersionsResponse } from '../../../protocol/schema/api-versions.ts'
+import { selectedApis } from './check-spec.ts'
+import type { FaultSpec } from './fault-spec.ts'
+import { releaseVersions } from './release-versions.ts'
 
 /** Restricts an API's version range. */
 export type VersionCapping = (

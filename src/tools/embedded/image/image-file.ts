@@ -2,13 +2,13 @@
 // The file has MAGIC, the batches of each partition, an Index in V8's format, and that index's size and CRC-32C.
 // Up to release 0.10.0, it was a snapshot in V8's format.
 
-import type { Disk, DiskFile } from '../../../env/disk/disk.js'
-import { deserialize, serialize } from '../../../env/process/heap.js'
-import { crc32c } from '../../../protocol/records/index.js'
-import { completed } from '../../../util/completed.js'
-import { type Image, mapSlices, type Slices } from './image.js'
-import { type BrokerSnapshot, requireSnapshot } from './snapshot.js'
-import { storedSlices } from './stored-slices.js'
+import type { Disk, DiskFile } from '../../../env/disk/disk.ts'
+import { deserialize, serialize } from '../../../env/process/heap.ts'
+import { crc32c } from '../../../protocol/records/index.ts'
+import { completed } from '../../../util/completed.ts'
+import { type Image, mapSlices, type Slices } from './image.ts'
+import { type BrokerSnapshot, requireSnapshot } from './snapshot.ts'
+import { storedSlices } from './stored-slices.ts'
 
 const MAGIC = Buffer.from('samsa-image-1\n')
 const TRAILER_BYTES = 8

@@ -1,8 +1,8 @@
 // The published types include this file, so it imports only plain types.
 
-import type { ShareStateBatch } from '../../../coordinator/share/persister.js'
-import type { ConfigResourceType } from '../../../metadata/config/resource.js'
-import type { CommittedOffset } from '../../admin/views.js'
+import type { ShareStateBatch } from '../../../coordinator/share/persister.ts'
+import type { ConfigResourceType } from '../../../metadata/config/resource.ts'
+import type { CommittedOffset } from '../../admin/views.ts'
 
 /** Buffers of whole batches, with their original offsets. They can be read repeatedly, and must not be changed. */
 export type Slices = readonly Buffer[] | AsyncIterable<Buffer>

@@ -6,7 +6,7 @@ import {
   mapSlices,
   type ResourceConfigs,
   type Slices,
-} from './image.js'
+} from './image.ts'
 
 /**
  * A broker's state at one point in time: topics with their records and configs, committed offsets, share

@@ -1,4 +1,4 @@
-import { batchesOf, batchSize, crc32c, HEADER_SIZE } from '../../../protocol/records/index.js'
+import { batchesOf, batchSize, crc32c, HEADER_SIZE } from '../../../protocol/records/index.ts'
 
 /** The stored bytes of one partition's batches. */
 export interface StoredBatches {

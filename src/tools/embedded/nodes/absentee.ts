@@ -1,6 +1,6 @@
-import type { Peer } from '../../../network/handler.js'
-import type { FetchWatch } from '../../diagnostics/watch/fetch-watch.js'
-import type { WatchedConnection } from '../../diagnostics/watch/watched-connection.js'
+import type { Peer } from '../../../network/handler.ts'
+import type { FetchWatch } from '../../diagnostics/watch/fetch-watch.ts'
+import type { WatchedConnection } from '../../diagnostics/watch/watched-connection.ts'
 
 /** Time in ms after which a member that sends no heartbeat is overdue: Kafka's default session timeout. */
 export const SESSION_TIMEOUT_MS = 45_000

@@ -1,14 +1,14 @@
-import type { NetworkAddress } from '../../../env/net/network.js'
+import type { NetworkAddress } from '../../../env/net/network.ts'
 import {
   CLOSE_CONNECTION,
   type HandlerResponse,
   NO_RESPONSE,
   PooledResponse,
   type RequestContext,
-} from '../../../network/handler.js'
-import type { Exchange, Proceed, RequestInterceptor } from '../../../network/interceptor.js'
-import { ApiKey } from '../../../protocol/api-keys.js'
-import { isPromise } from '../../../util/is-promise.js'
+} from '../../../network/handler.ts'
+import type { Exchange, Proceed, RequestInterceptor } from '../../../network/interceptor.ts'
+import { ApiKey } from '../../../protocol/api-keys.ts'
+import { isPromise } from '../../../util/is-promise.ts'
 
 /** The response fields that hold broker addresses. An empty name stands for the response itself. */
 const ADDRESS_FIELDS: Readonly<Partial<Record<number, readonly string[]>>> = {
@@ -34,8 +34,11 @@ export class AdvertisedAddress implements RequestInterceptor {
   followsConnections = false
   /** Has the effect of {@link followsConnections} for the listeners for which it returns true. */
   followsListener: (name: string) => boolean = () => false
+  private readonly nodeId: number
 
-  constructor(private readonly nodeId: number) {}
+  constructor(nodeId: number) {
+    this.nodeId = nodeId
+  }
 
   intercept(
     { context }: Exchange,

@@ -1,8 +1,8 @@
-import type { Disk } from '../../../env/disk/disk.js'
-import { type Clock, type Clocks, systemClock, systemClocks } from '../../../env/time/clock.js'
-import { VirtualClock } from '../../../env/time/virtual-clock.js'
-import { durationMs } from '../../../util/duration.js'
-import type { BrokerClock } from './logical-clock.js'
+import type { Disk } from '../../../env/disk/disk.ts'
+import { type Clock, type Clocks, systemClock, systemClocks } from '../../../env/time/clock.ts'
+import { VirtualClock } from '../../../env/time/virtual-clock.ts'
+import { durationMs } from '../../../util/duration.ts'
+import type { BrokerClock } from './logical-clock.ts'
 
 export { durationMs }
 

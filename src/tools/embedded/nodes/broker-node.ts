@@ -1,35 +1,35 @@
-import type { Logger } from '../../../env/logger.js'
-import { machineName } from '../../../env/net/host.js'
-import type { Network } from '../../../env/net/network.js'
-import { type Random, systemRandom } from '../../../env/random.js'
-import type { Clock } from '../../../env/time/clock.js'
-import type { MetadataDelta } from '../../../metadata/delta.js'
-import type { TopicImage } from '../../../metadata/topic.js'
-import type { FrameListener } from '../../../network/frame-listener.js'
-import type { RequestInterceptor } from '../../../network/interceptor.js'
-import { BrokerServer } from '../../../node/broker-server.js'
+import type { Logger } from '../../../env/logger.ts'
+import { machineName } from '../../../env/net/host.ts'
+import type { Network } from '../../../env/net/network.ts'
+import { type Random, systemRandom } from '../../../env/random.ts'
+import type { Clock } from '../../../env/time/clock.ts'
+import type { MetadataDelta } from '../../../metadata/delta.ts'
+import type { TopicImage } from '../../../metadata/topic.ts'
+import type { FrameListener } from '../../../network/frame-listener.ts'
+import type { RequestInterceptor } from '../../../network/interceptor.ts'
+import { BrokerServer } from '../../../node/broker-server.ts'
 import {
   advertisedHostName,
   entriesOf,
   listenerName,
   type NodeConfiguration,
-} from '../../../node/node-properties.js'
-import { openExecutor } from '../../../node/open-executor.js'
-import { THIS_NODE } from '../../../security/authorizer.js'
-import { CleanupGate } from '../../../storage/directories/cleanup-gate.js'
-import type { TruncationListener } from '../../../storage/log/log.js'
-import { InProcessTransport } from '../../cluster-client/in-process-transport.js'
-import { ClientHistory } from '../../diagnostics/history/client-history.js'
-import { BrokerFailedError, LocalBroker, NotRunningError } from '../../diagnostics/local-broker.js'
-import { LazyValidator } from '../../schema-registry/validation/lazy-validator.js'
-import type { FaultyDisk } from '../faults/faulty-disk.js'
-import type { CleanupHold } from '../seed/cleanup-hold.js'
-import { AdvertisedAddress } from './advertised-address.js'
-import type { MovableClocks } from './broker-clock.js'
-import { cancelRollback, protectUndoFiles } from './content-files.js'
-import { pendingCommits } from './pending-commits.js'
-import type { BrokerSecurity } from './security/broker-security.js'
-import { StartupGate } from './startup-gate.js'
+} from '../../../node/node-properties.ts'
+import { openExecutor } from '../../../node/open-executor.ts'
+import { THIS_NODE } from '../../../security/authorizer.ts'
+import { CleanupGate } from '../../../storage/directories/cleanup-gate.ts'
+import type { TruncationListener } from '../../../storage/log/log.ts'
+import { InProcessTransport } from '../../cluster-client/in-process-transport.ts'
+import { ClientHistory } from '../../diagnostics/history/client-history.ts'
+import { BrokerFailedError, LocalBroker, NotRunningError } from '../../diagnostics/local-broker.ts'
+import { LazyValidator } from '../../schema-registry/validation/lazy-validator.ts'
+import type { FaultyDisk } from '../faults/faulty-disk.ts'
+import type { CleanupHold } from '../seed/cleanup-hold.ts'
+import { AdvertisedAddress } from './advertised-address.ts'
+import type { MovableClocks } from './broker-clock.ts'
+import { cancelRollback, protectUndoFiles } from './content-files.ts'
+import { pendingCommits } from './pending-commits.ts'
+import type { BrokerSecurity } from './security/broker-security.ts'
+import { StartupGate } from './startup-gate.ts'
 
 /** The listener binds both loopback addresses for this name. */
 const LOCALHOST = 'localhost'
@@ -99,8 +99,10 @@ export class BrokerNode {
   #starting: Promise<void> | undefined
   #stopping: Promise<void> | undefined
   #killing: Promise<void> | undefined
+  private readonly options: BrokerNodeOptions
 
-  constructor(private readonly options: BrokerNodeOptions) {
+  constructor(options: BrokerNodeOptions) {
+    this.options = options
     this.#properties = new Map(options.properties)
     this.nodeId = Number(this.#properties.get('node.id'))
     this.address = new AdvertisedAddress(this.nodeId)

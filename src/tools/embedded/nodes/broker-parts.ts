@@ -1,11 +1,11 @@
-import { absolutePath } from '../../../env/disk/absolute-path.js'
-import type { Disk } from '../../../env/disk/disk.js'
-import { MemoryStore } from '../../../env/disk/memory-disk.js'
-import { NodeDisk } from '../../../env/disk/node-disk.js'
-import type { Network } from '../../../env/net/network.js'
-import { systemNetwork } from '../../../env/net/node-network.js'
-import { resolveConfigVariables } from '../../../metadata/config/config-providers.js'
-import { registrySettings } from '../../../metadata/config/schema-validation.js'
+import { absolutePath } from '../../../env/disk/absolute-path.ts'
+import type { Disk } from '../../../env/disk/disk.ts'
+import { MemoryStore } from '../../../env/disk/memory-disk.ts'
+import { NodeDisk } from '../../../env/disk/node-disk.ts'
+import type { Network } from '../../../env/net/network.ts'
+import { systemNetwork } from '../../../env/net/node-network.ts'
+import { resolveConfigVariables } from '../../../metadata/config/config-providers.ts'
+import { registrySettings } from '../../../metadata/config/schema-validation.ts'
 import {
   DEFAULT_MEMORY_BYTES,
   directoriesIn,
@@ -13,25 +13,25 @@ import {
   MEMORY_DIRECTORY,
   type NodeConfiguration,
   nodeProperties,
-} from '../../../node/node-properties.js'
-import { configTexts } from '../../admin/config-texts.js'
-import type { LocalBroker, LocalBrokers } from '../../diagnostics/local-broker.js'
-import { isolateCallback } from '../checks/user-callback.js'
-import type { FaultSpec } from '../faults/fault-spec.js'
-import { FaultyDisk } from '../faults/faulty-disk.js'
-import { releaseSettings } from '../faults/release-versions.js'
-import { NO_EXPIRATION } from '../options/expiration.js'
-import { producerIdDefaults } from '../options/producer-ids.js'
-import { profileProperties } from '../options/profiles.js'
-import type { BrokerOptions } from '../options/start-options.js'
-import { loggerOf } from '../options/user-logger.js'
-import { CleanupHold } from '../seed/cleanup-hold.js'
-import type { LoadedSeed } from '../seed/loaded-seed.js'
-import { brokerClocks } from './broker-clock.js'
-import { BrokerNode } from './broker-node.js'
-import { Instruments } from './instruments.js'
-import { BrokerSecurity } from './security/broker-security.js'
-import type { Instrumented } from './server-faults.js'
+} from '../../../node/node-properties.ts'
+import { configTexts } from '../../admin/config-texts.ts'
+import type { LocalBroker, LocalBrokers } from '../../diagnostics/local-broker.ts'
+import { isolateCallback } from '../checks/user-callback.ts'
+import type { FaultSpec } from '../faults/fault-spec.ts'
+import { FaultyDisk } from '../faults/faulty-disk.ts'
+import { releaseSettings } from '../faults/release-versions.ts'
+import { NO_EXPIRATION } from '../options/expiration.ts'
+import { producerIdDefaults } from '../options/producer-ids.ts'
+import { profileProperties } from '../options/profiles.ts'
+import type { BrokerOptions } from '../options/start-options.ts'
+import { loggerOf } from '../options/user-logger.ts'
+import { CleanupHold } from '../seed/cleanup-hold.ts'
+import type { LoadedSeed } from '../seed/loaded-seed.ts'
+import { brokerClocks } from './broker-clock.ts'
+import { BrokerNode } from './broker-node.ts'
+import { Instruments } from './instruments.ts'
+import { BrokerSecurity } from './security/broker-security.ts'
+import type { Instrumented } from './server-faults.ts'
 
 const LOCALHOST = 'localhost'
 
@@ -101,12 +101,12 @@ export class BrokerParts implements Instrumented {
   ): BrokerParts {
     return new BrokerParts(newNode(options, security, setting), options, security)
   }
+  readonly node: BrokerNode
+  readonly security: BrokerSecurity
 
-  constructor(
-    readonly node: BrokerNode,
-    options: BrokerOptions,
-    readonly security: BrokerSecurity,
-  ) {
+  constructor(node: BrokerNode, options: BrokerOptions, security: BrokerSecurity) {
+    this.node = node
+    this.security = security
     this.instruments = new Instruments(options, this)
   }
 

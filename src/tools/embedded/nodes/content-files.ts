@@ -1,8 +1,8 @@
 // The files in which a broker saves its contents and its unfinished changes. Apache Kafka ignores them.
 
-import type { Disk } from '../../../env/disk/disk.js'
-import type { Logger } from '../../../env/logger.js'
-import type { LocalBrokers } from '../../diagnostics/local-broker.js'
+import type { Disk } from '../../../env/disk/disk.ts'
+import type { Logger } from '../../../env/logger.ts'
+import type { LocalBrokers } from '../../diagnostics/local-broker.ts'
 
 /** The contents before the last reset, including passwords in dynamic configs. */
 export const UNDO_FILE = 'samsa-undo'

@@ -1,31 +1,31 @@
-import type { Logger } from '../../../env/logger.js'
-import type { HttpRequest, HttpResponse } from '../../../env/net/http.js'
-import { EventLoopDelay } from '../../../env/time/event-loop-delay.js'
-import type { TopicImage } from '../../../metadata/topic.js'
-import type { RequestInterceptor } from '../../../network/interceptor.js'
-import { Recording } from '../../capture/recording.js'
-import type { ClientHistory } from '../../diagnostics/history/client-history.js'
-import { RequestJournal } from '../../diagnostics/journal.js'
-import { BrokerMetrics } from '../../diagnostics/metrics/broker-metrics.js'
-import { ShareHistory } from '../../diagnostics/share-history.js'
-import { DeliveryEvidence } from '../../diagnostics/watch/delivery-evidence.js'
-import { DeliveryWatch } from '../../diagnostics/watch/delivery-watch.js'
-import { FetchWatch } from '../../diagnostics/watch/fetch-watch.js'
-import { LazyRegistry } from '../../schema-registry/lazy-registry.js'
-import { describeRequests } from '../checks/summaries.js'
-import { UsageChecks } from '../checks/usage-checks.js'
-import { FaultRegistry } from '../faults/fault-registry.js'
-import { GroupFaults } from '../faults/group-faults.js'
-import { RequestGate } from '../faults/request-gate.js'
-import { StrictProfile } from '../faults/strict/strict-profile.js'
-import { isStrict } from '../options/profiles.js'
-import type { BrokerOptions } from '../options/start-options.js'
-import { loggerOf } from '../options/user-logger.js'
-import type { MovableClocks } from './broker-clock.js'
-import type { BrokerNode, NodeInstruments } from './broker-node.js'
-import { RemovedMembers } from './removed-members.js'
-import type { Instrumented } from './server-faults.js'
-import { ServerFaults } from './server-faults.js'
+import type { Logger } from '../../../env/logger.ts'
+import type { HttpRequest, HttpResponse } from '../../../env/net/http.ts'
+import { EventLoopDelay } from '../../../env/time/event-loop-delay.ts'
+import type { TopicImage } from '../../../metadata/topic.ts'
+import type { RequestInterceptor } from '../../../network/interceptor.ts'
+import { Recording } from '../../capture/recording.ts'
+import type { ClientHistory } from '../../diagnostics/history/client-history.ts'
+import { RequestJournal } from '../../diagnostics/journal.ts'
+import { BrokerMetrics } from '../../diagnostics/metrics/broker-metrics.ts'
+import { ShareHistory } from '../../diagnostics/share-history.ts'
+import { DeliveryEvidence } from '../../diagnostics/watch/delivery-evidence.ts'
+import { DeliveryWatch } from '../../diagnostics/watch/delivery-watch.ts'
+import { FetchWatch } from '../../diagnostics/watch/fetch-watch.ts'
+import { LazyRegistry } from '../../schema-registry/lazy-registry.ts'
+import { describeRequests } from '../checks/summaries.ts'
+import { UsageChecks } from '../checks/usage-checks.ts'
+import { FaultRegistry } from '../faults/fault-registry.ts'
+import { GroupFaults } from '../faults/group-faults.ts'
+import { RequestGate } from '../faults/request-gate.ts'
+import { StrictProfile } from '../faults/strict/strict-profile.ts'
+import { isStrict } from '../options/profiles.ts'
+import type { BrokerOptions } from '../options/start-options.ts'
+import { loggerOf } from '../options/user-logger.ts'
+import type { MovableClocks } from './broker-clock.ts'
+import type { BrokerNode, NodeInstruments } from './broker-node.ts'
+import { RemovedMembers } from './removed-members.ts'
+import type { Instrumented } from './server-faults.ts'
+import { ServerFaults } from './server-faults.ts'
 
 const RECENT_REQUESTS = 50
 
@@ -58,11 +58,10 @@ export class Instruments implements NodeInstruments {
   readonly #metrics = new Map<BrokerNode, BrokerMetrics>()
   /** Shared by all nodes, because they share the event loop. */
   readonly #loopDelay = new EventLoopDelay()
+  private readonly instrumented: Instrumented
 
-  constructor(
-    options: BrokerOptions,
-    private readonly instrumented: Instrumented,
-  ) {
+  constructor(options: BrokerOptions, instrumented: Instrumented) {
+    this.instrumented = instrumented
     const { journal = {}, asVersion } = options
     this.logger = loggerOf(options.logger)
     this.clocks = instrumented.nodes[0]!.clocks

@@ -1,5 +1,5 @@
-import type { BrokerServices } from '../../../broker/services.js'
-import { ApiKey } from '../../../protocol/api-keys.js'
+import type { BrokerServices } from '../../../broker/services.ts'
+import { ApiKey } from '../../../protocol/api-keys.ts'
 
 const GROUP_READS: ReadonlySet<number> = new Set([
   ApiKey.OffsetFetch,

@@ -1,16 +1,16 @@
-import { type Clock, pause } from '../../../env/time/clock.js'
-import type { HandlerResponse, Peer } from '../../../network/handler.js'
-import type { Exchange, Proceed, RequestInterceptor } from '../../../network/interceptor.js'
-import { ApiKey } from '../../../protocol/api-keys.js'
-import { ErrorCode, KafkaError } from '../../../protocol/errors.js'
-import type { ConsumerGroupHeartbeatResponse } from '../../../protocol/schema/consumer-group-heartbeat.js'
-import type { FetchRequest } from '../../../protocol/schema/fetch.js'
-import type { LeaveGroupRequest } from '../../../protocol/schema/leave-group.js'
-import { isPromise } from '../../../util/is-promise.js'
-import type { GroupDescription } from '../../admin/views.js'
-import { mayBelongTo } from '../../diagnostics/attribution.js'
-import type { FetchWatch } from '../../diagnostics/watch/fetch-watch.js'
-import { ControlledFetch, type FetchControls } from '../faults/fetch-controls.js'
+import { type Clock, pause } from '../../../env/time/clock.ts'
+import type { HandlerResponse, Peer } from '../../../network/handler.ts'
+import type { Exchange, Proceed, RequestInterceptor } from '../../../network/interceptor.ts'
+import { ApiKey } from '../../../protocol/api-keys.ts'
+import { ErrorCode, KafkaError } from '../../../protocol/errors.ts'
+import type { ConsumerGroupHeartbeatResponse } from '../../../protocol/schema/consumer-group-heartbeat.ts'
+import type { FetchRequest } from '../../../protocol/schema/fetch.ts'
+import type { LeaveGroupRequest } from '../../../protocol/schema/leave-group.ts'
+import { isPromise } from '../../../util/is-promise.ts'
+import type { GroupDescription } from '../../admin/views.ts'
+import { mayBelongTo } from '../../diagnostics/attribution.ts'
+import type { FetchWatch } from '../../diagnostics/watch/fetch-watch.ts'
+import { ControlledFetch, type FetchControls } from '../faults/fetch-controls.ts'
 import {
   type Absence,
   type AbsenceState,
@@ -20,7 +20,7 @@ import {
   isConnected,
   SESSION_TIMEOUT_MS,
   stateOf,
-} from './absentee.js'
+} from './absentee.ts'
 
 /** Maximum number of remembered members. The oldest are evicted first. */
 const MAX_MEMBERS = 10_000
@@ -59,16 +59,19 @@ export class RemovedMembers implements RequestInterceptor {
   readonly #unnotified = new Set<string>()
   /** The ids with which removed members have joined again. */
   readonly #returned = new Set<string>()
+  private readonly watch: FetchWatch
+  private readonly fetches: FetchControls
+  private readonly clock: Clock
 
   /**
    * @param watch must see each request first
    * @param clock the pacing clock
    */
-  constructor(
-    private readonly watch: FetchWatch,
-    private readonly fetches: FetchControls,
-    private readonly clock: Clock,
-  ) {}
+  constructor(watch: FetchWatch, fetches: FetchControls, clock: Clock) {
+    this.watch = watch
+    this.fetches = fetches
+    this.clock = clock
+  }
 
   add({ groupId, type, members }: GroupDescription): void {
     for (const each of this.#absentees) {

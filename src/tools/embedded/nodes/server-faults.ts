@@ -1,19 +1,19 @@
-import type { TopicIdPartition } from '../../../broker/share/share-partitions.js'
-import { isRetriable, retry } from '../../../client/retry.js'
-import type { Logger } from '../../../env/logger.js'
-import type { Clock } from '../../../env/time/clock.js'
-import type { MetadataImage } from '../../../metadata/image.js'
-import { type NameSelector, pathMatcher } from '../../../protocol/name-matcher.js'
-import { Admin, type ProducerIdentity } from '../../admin/admin.js'
-import type { CaptureSource } from '../../capture/recording.js'
-import type { LocalBroker, LocalBrokers } from '../../diagnostics/local-broker.js'
-import type { FetchWatch } from '../../diagnostics/watch/fetch-watch.js'
-import { concernsBroker, type FaultyBrokers } from '../faults/fault-registry.js'
-import type { CertificateProblem, DiskOperation, FaultSpec } from '../faults/fault-spec.js'
-import type { Fault, LockedRecords } from '../faults/faults.js'
-import { injectedDiskError } from '../faults/faulty-disk.js'
-import type { BrokerNode } from './broker-node.js'
-import type { BrokerSecurity } from './security/broker-security.js'
+import type { TopicIdPartition } from '../../../broker/share/share-partitions.ts'
+import { isRetriable, retry } from '../../../client/retry.ts'
+import type { Logger } from '../../../env/logger.ts'
+import type { Clock } from '../../../env/time/clock.ts'
+import type { MetadataImage } from '../../../metadata/image.ts'
+import { type NameSelector, pathMatcher } from '../../../protocol/name-matcher.ts'
+import { Admin, type ProducerIdentity } from '../../admin/admin.ts'
+import type { CaptureSource } from '../../capture/recording.ts'
+import type { LocalBroker, LocalBrokers } from '../../diagnostics/local-broker.ts'
+import type { FetchWatch } from '../../diagnostics/watch/fetch-watch.ts'
+import { concernsBroker, type FaultyBrokers } from '../faults/fault-registry.ts'
+import type { CertificateProblem, DiskOperation, FaultSpec } from '../faults/fault-spec.ts'
+import type { Fault, LockedRecords } from '../faults/faults.ts'
+import { injectedDiskError } from '../faults/faulty-disk.ts'
+import type { BrokerNode } from './broker-node.ts'
+import type { BrokerSecurity } from './security/broker-security.ts'
 
 const NO_SPACE = 'ENOSPC'
 const IO_ERROR = 'EIO'
@@ -53,14 +53,18 @@ export class ServerFaults implements FaultyBrokers {
 
   readonly onPatternTimeout = (warning: string): void =>
     this.logger.warn({ selector: 'pattern' }, warning)
+  private readonly instrumented: Instrumented
+  private readonly clock: Clock
+  private readonly fetchWatch: FetchWatch
+  private readonly logger: Logger
 
   /** @param clock the pacing clock */
-  constructor(
-    private readonly instrumented: Instrumented,
-    private readonly clock: Clock,
-    private readonly fetchWatch: FetchWatch,
-    private readonly logger: Logger,
-  ) {}
+  constructor(instrumented: Instrumented, clock: Clock, fetchWatch: FetchWatch, logger: Logger) {
+    this.instrumented = instrumented
+    this.clock = clock
+    this.fetchWatch = fetchWatch
+    this.logger = logger
+  }
 
   async closePorts(broker: number | undefined): Promise<void> {
     await Promise.all(this.#running(broker).map(({ server }) => server.sockets.suspend()))

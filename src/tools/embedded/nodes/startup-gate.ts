@@ -1,6 +1,6 @@
-import { CLOSE_CONNECTION, type HandlerResponse } from '../../../network/handler.js'
-import type { Exchange, Proceed, RequestInterceptor } from '../../../network/interceptor.js'
-import { ApiKey } from '../../../protocol/api-keys.js'
+import { CLOSE_CONNECTION, type HandlerResponse } from '../../../network/handler.ts'
+import type { Exchange, Proceed, RequestInterceptor } from '../../../network/interceptor.ts'
+import { ApiKey } from '../../../protocol/api-keys.ts'
 
 /** Requests that create or fill topics and groups. Replication continues, because seeds need it. */
 const HELD_APIS: ReadonlySet<number> = new Set([

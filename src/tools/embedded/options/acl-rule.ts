@@ -1,5 +1,5 @@
-import { SUPPORTED_OPERATIONS } from '../../../broker/authorized-operations.js'
-import { AclOperation, CLUSTER_NAME, ResourceType } from '../../../security/authorizer.js'
+import { SUPPORTED_OPERATIONS } from '../../../broker/authorized-operations.ts'
+import { AclOperation, CLUSTER_NAME, ResourceType } from '../../../security/authorizer.ts'
 
 /** Operation names and their Kafka equivalents. A rule can use either. */
 export const OPERATIONS = {

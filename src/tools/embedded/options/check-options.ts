@@ -1,11 +1,11 @@
-import { validationError } from '../../http/schema.js'
-import { findConflict } from './conflicts.js'
-import { checkControlToken } from './control-token.js'
-import type { Isolation, LinkOptions } from './link-options.js'
-import { OPTION_NAMES, START_OPTIONS } from './option-table.js'
-import { checkSecurity } from './security-options.js'
-import type { BrokerOptions, ClusterOptions } from './start-options.js'
-import { CLUSTER_KEYS, DEFAULT_BROKERS, type StartOptions } from './start-options.js'
+import { validationError } from '../../http/schema.ts'
+import { findConflict } from './conflicts.ts'
+import { checkControlToken } from './control-token.ts'
+import type { Isolation, LinkOptions } from './link-options.ts'
+import { OPTION_NAMES, START_OPTIONS } from './option-table.ts'
+import { checkSecurity } from './security-options.ts'
+import type { BrokerOptions, ClusterOptions } from './start-options.ts'
+import { CLUSTER_KEYS, DEFAULT_BROKERS, type StartOptions } from './start-options.ts'
 
 const NODE_API_OPTIONS = ['project', 'seed', 'logger']
 const CLUSTER = [...OPTION_NAMES, ...NODE_API_OPTIONS]

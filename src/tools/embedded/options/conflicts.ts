@@ -1,6 +1,6 @@
-import { MAX_PORT } from '../../../env/net/address-text.js'
-import { keyProblem, type Problem } from '../../../util/key-path.js'
-import type { StartOptions } from './start-options.js'
+import { MAX_PORT } from '../../../env/net/address-text.ts'
+import { keyProblem, type Problem } from '../../../util/key-path.ts'
+import type { StartOptions } from './start-options.ts'
 
 type RelatedOption = 'port' | 'brokers' | 'controlPort' | 'controlToken' | 'consolePort'
 

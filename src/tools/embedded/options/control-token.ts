@@ -1,4 +1,4 @@
-import { invalidKey } from '../../../util/key-path.js'
+import { invalidKey } from '../../../util/key-path.ts'
 
 export const CONTROL_TOKEN_VARIABLE = 'SAMSA_CONTROL_TOKEN'
 

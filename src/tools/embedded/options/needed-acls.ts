@@ -1,4 +1,4 @@
-import type { AclBinding, AclRule } from './acl-rule.js'
+import type { AclBinding, AclRule } from './acl-rule.ts'
 
 /** Selects the clients whose ACLs are listed. */
 export interface NeededAclsQuery {

@@ -1,6 +1,6 @@
 // Declares the start options, for flags, project files and the Node API.
 
-import { MAX_PORT } from '../../../env/net/address-text.js'
+import { MAX_PORT } from '../../../env/net/address-text.ts'
 import {
   either,
   flag,
@@ -12,11 +12,11 @@ import {
   object,
   oneOf,
   text,
-} from '../../http/schema.js'
-import { type AclBinding, type AclRule, OPERATION_SPELLINGS, OPERATIONS } from './acl-rule.js'
-import { PROFILE_NAMES } from './profiles.js'
-import { CLIENT_CERTIFICATES } from './security-options.js'
-import type { StartOptions } from './start-options.js'
+} from '../../http/schema.ts'
+import { type AclBinding, type AclRule, OPERATION_SPELLINGS, OPERATIONS } from './acl-rule.ts'
+import { PROFILE_NAMES } from './profiles.ts'
+import { CLIENT_CERTIFICATES } from './security-options.ts'
+import type { StartOptions } from './start-options.ts'
 
 /** A larger cluster would be too slow in one process. */
 export const MAX_NODES = 100

@@ -1,6 +1,6 @@
-import { silentLogger } from '../../../env/logger.js'
-import { withoutPlacement } from './placement.js'
-import type { BrokerOptions } from './start-options.js'
+import { silentLogger } from '../../../env/logger.ts'
+import { withoutPlacement } from './placement.ts'
+import type { BrokerOptions } from './start-options.ts'
 
 /** Settings that depend on the listeners, which a scratch broker replaces. */
 const SECURITY_SETTING = /^(listener|sasl|ssl|security|authorizer|principal)\./

@@ -1,7 +1,7 @@
-import { checkIamUser } from '../../../security/sasl/iam/users.js'
-import { invalidKey } from '../../../util/key-path.js'
-import { type AclBinding, type AclFilter, type AclRule, bindingsOf } from './acl-rule.js'
-import type { NeededAcls, NeededAclsQuery } from './needed-acls.js'
+import { checkIamUser } from '../../../security/sasl/iam/users.ts'
+import { invalidKey } from '../../../util/key-path.ts'
+import { type AclBinding, type AclFilter, type AclRule, bindingsOf } from './acl-rule.ts'
+import type { NeededAcls, NeededAclsQuery } from './needed-acls.ts'
 
 export const CLIENT_CERTIFICATES = ['none', 'requested', 'required'] as const
 export type ClientCertificates = (typeof CLIENT_CERTIFICATES)[number]

@@ -1,5 +1,5 @@
-import { oldRelease } from '../../../metadata/config/release-configs.js'
-import { nearestConfigName, unknownNames } from '../../../metadata/config/unknown-names.js'
+import { oldRelease } from '../../../metadata/config/release-configs.ts'
+import { nearestConfigName, unknownNames } from '../../../metadata/config/unknown-names.ts'
 
 /** Settings of Kafka 3 that resemble current ones. */
 const REMOVED = /^(zookeeper\.|log\.message\.timestamp\.difference\.|delegation\.token\.master\.)/

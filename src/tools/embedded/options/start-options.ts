@@ -1,7 +1,7 @@
-import type { Logger } from '../../../env/logger.js'
-import type { Seed } from '../seed/seed.js'
-import type { ProfileName } from './profiles.js'
-import type { SecurityOptions } from './security-options.js'
+import type { Logger } from '../../../env/logger.ts'
+import type { Seed } from '../seed/seed.ts'
+import type { ProfileName } from './profiles.ts'
+import type { SecurityOptions } from './security-options.ts'
 
 /** Size limits of the request journal. Without them, it also retains about 5000 older entries that are not routine. */
 export interface JournalOptions {

@@ -4,9 +4,9 @@ import {
   printWarning,
   silentLogger,
   warnProcess,
-} from '../../../env/logger.js'
-import { isError } from '../../../util/realms.js'
-import { isolateCallback } from '../checks/user-callback.js'
+} from '../../../env/logger.ts'
+import { isError } from '../../../util/realms.ts'
+import { isolateCallback } from '../checks/user-callback.ts'
 
 /** Beyond this number of distinct warnings, earlier ones may be repeated. */
 const MAX_REMEMBERED_WARNINGS = 1000

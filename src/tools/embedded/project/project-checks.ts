@@ -5,28 +5,28 @@ import {
   authorizerConfigs,
   brokerConfigs,
   samsaConfigs,
-} from '../../../metadata/config/broker-configs.js'
-import type { ConfigTable } from '../../../metadata/config/config-def.js'
-import { nearestName } from '../../../metadata/config/nearest-name.js'
-import { parseKey } from '../../../metadata/config/parse.js'
-import { oldRelease } from '../../../metadata/config/release-configs.js'
-import { schemaValidationConfigs } from '../../../metadata/config/schema-validation.js'
-import { topicConfigs } from '../../../metadata/config/topic-configs.js'
-import { requireTopicName } from '../../../metadata/topic-name.js'
-import { errorAt, invalidKey, problemError } from '../../../util/key-path.js'
-import { configTexts } from '../../admin/config-texts.js'
-import type { SchemaSource } from '../../schema-registry/format.js'
-import type { SchemaContent } from '../../schema-registry/model.js'
-import { sourceOf } from '../../schema-registry/references.js'
-import { releaseSettings } from '../faults/release-versions.js'
-import { bindingsOf } from '../options/acl-rule.js'
-import { findConflict } from '../options/conflicts.js'
-import { checkControlToken } from '../options/control-token.js'
-import { checkSecurity } from '../options/security-options.js'
-import { refuseMisspeltSetting } from '../options/setting-names.js'
-import { LATEST_VERSION, type SubjectSeeds, schemaContent } from '../seed/schema-seed.js'
-import type { Seed } from '../seed/seed.js'
-import type { ProjectOptions } from './project.js'
+} from '../../../metadata/config/broker-configs.ts'
+import type { ConfigTable } from '../../../metadata/config/config-def.ts'
+import { nearestName } from '../../../metadata/config/nearest-name.ts'
+import { parseKey } from '../../../metadata/config/parse.ts'
+import { oldRelease } from '../../../metadata/config/release-configs.ts'
+import { schemaValidationConfigs } from '../../../metadata/config/schema-validation.ts'
+import { topicConfigs } from '../../../metadata/config/topic-configs.ts'
+import { requireTopicName } from '../../../metadata/topic-name.ts'
+import { errorAt, invalidKey, problemError } from '../../../util/key-path.ts'
+import { configTexts } from '../../admin/config-texts.ts'
+import type { SchemaSource } from '../../schema-registry/format.ts'
+import type { SchemaContent } from '../../schema-registry/model.ts'
+import { sourceOf } from '../../schema-registry/references.ts'
+import { releaseSettings } from '../faults/release-versions.ts'
+import { bindingsOf } from '../options/acl-rule.ts'
+import { findConflict } from '../options/conflicts.ts'
+import { checkControlToken } from '../options/control-token.ts'
+import { checkSecurity } from '../options/security-options.ts'
+import { refuseMisspeltSetting } from '../options/setting-names.ts'
+import { LATEST_VERSION, type SubjectSeeds, schemaContent } from '../seed/schema-seed.ts'
+import type { Seed } from '../seed/seed.ts'
+import type { ProjectOptions } from './project.ts'
 
 const DIRECTORY_SETTING = /^(metadata\.)?log\.dirs?$/
 
@@ -111,7 +111,7 @@ function checkTopicConfig(table: ConfigTable, name: string, value: string): void
 
 /** Parses each schema, unless it refers to a version that only the registry can identify. */
 async function checkSchemas(subjects: SubjectSeeds): Promise<void> {
-  const { formatJob } = await import('../../schema-registry/thread-jobs.js')
+  const { formatJob } = await import('../../schema-registry/thread-jobs.ts')
   const latest = new Map<string, SchemaContent>()
   for (const [subject, { versions = [] }] of Object.entries(subjects)) {
     for (const [i, content] of versions.map(schemaContent).entries()) {

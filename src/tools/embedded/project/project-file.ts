@@ -1,17 +1,17 @@
 // The loader of samsa.config.yaml, which every entry point uses.
 
-import { absolutePath, currentDirectory } from '../../../env/disk/absolute-path.js'
+import { absolutePath, currentDirectory } from '../../../env/disk/absolute-path.ts'
 import {
   isDescriptorPath,
   isOwnPath,
   namedPathType,
   userIdOf,
-} from '../../../env/disk/host-files.js'
-import { isAbsolute } from '../../../env/disk/host-paths.js'
-import { brokerConfigs, samsaConfigs } from '../../../metadata/config/broker-configs.js'
-import type { ConfigTable, ConfigType } from '../../../metadata/config/config-def.js'
-import { nearestName } from '../../../metadata/config/nearest-name.js'
-import { isObject, type Json, JsonNumber } from '../../../util/json.js'
+} from '../../../env/disk/host-files.ts'
+import { isAbsolute } from '../../../env/disk/host-paths.ts'
+import { brokerConfigs, samsaConfigs } from '../../../metadata/config/broker-configs.ts'
+import type { ConfigTable, ConfigType } from '../../../metadata/config/config-def.ts'
+import { nearestName } from '../../../metadata/config/nearest-name.ts'
+import { isObject, type Json, JsonNumber } from '../../../util/json.ts'
 import {
   errorAt,
   invalidKey,
@@ -19,22 +19,22 @@ import {
   type Problem,
   problemAt,
   problemError,
-} from '../../../util/key-path.js'
-import { textOf, textOrLatin1 } from '../../../util/text.js'
-import { type UnknownField, validationError } from '../../http/schema.js'
-import { plainValue, YamlScalar } from '../../record-io/values/exact-records.js'
-import { withoutPlacement } from '../options/placement.js'
-import { contentDigest } from '../seed/digests.js'
-import type { LoadedSeed } from '../seed/loaded-seed.js'
-import { checkSeed, type Seed } from '../seed/seed.js'
-import { MAX_MIB, readSeed, withFiles } from '../seed/seed-file.js'
-import { withLine } from '../seed/seed-lines.js'
-import { directoryOf, diskStorage, pathIn, type SeedStorage } from '../seed/seed-storage.js'
-import { parseYaml } from '../seed/seed-yaml.js'
-import { overridePathOf } from './override-path.js'
-import { mergeOptions, type Project, type ProjectOptions } from './project.js'
-import { checkProjectOptions, checkProjectSeed } from './project-checks.js'
-import { PROJECT_SCHEMA } from './project-schema.js'
+} from '../../../util/key-path.ts'
+import { textOf, textOrLatin1 } from '../../../util/text.ts'
+import { type UnknownField, validationError } from '../../http/schema.ts'
+import { plainValue, YamlScalar } from '../../record-io/values/exact-records.ts'
+import { withoutPlacement } from '../options/placement.ts'
+import { contentDigest } from '../seed/digests.ts'
+import type { LoadedSeed } from '../seed/loaded-seed.ts'
+import { checkSeed, type Seed } from '../seed/seed.ts'
+import { MAX_MIB, readSeed, withFiles } from '../seed/seed-file.ts'
+import { withLine } from '../seed/seed-lines.ts'
+import { directoryOf, diskStorage, pathIn, type SeedStorage } from '../seed/seed-storage.ts'
+import { parseYaml } from '../seed/seed-yaml.ts'
+import { overridePathOf } from './override-path.ts'
+import { mergeOptions, type Project, type ProjectOptions } from './project.ts'
+import { checkProjectOptions, checkProjectSeed } from './project-checks.ts'
+import { PROJECT_SCHEMA } from './project-schema.ts'
 
 /** Keys are short, so a suggestion may differ in half of its characters. */
 const MAX_KEY_ERRORS = 0.5

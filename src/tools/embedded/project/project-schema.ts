@@ -1,4 +1,4 @@
-import { MAX_PORT } from '../../../env/net/address-text.js'
+import { MAX_PORT } from '../../../env/net/address-text.ts'
 import {
   either,
   integer,
@@ -7,9 +7,9 @@ import {
   nullable,
   object,
   text,
-} from '../../http/schema.js'
-import { OPTION_NAMES, START_OPTIONS } from '../options/option-table.js'
-import { SeedModel } from '../seed/seed-model.js'
+} from '../../http/schema.ts'
+import { OPTION_NAMES, START_OPTIONS } from '../options/option-table.ts'
+import { SeedModel } from '../seed/seed-model.ts'
 
 /** Also accepts null for each field, which is the value of a YAML key whose entries are commented out. */
 function sections(fields: Readonly<Record<string, JsonSchema>>): JsonSchema {

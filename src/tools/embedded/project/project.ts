@@ -1,7 +1,7 @@
-import { withoutPlacement } from '../options/placement.js'
-import type { StartOptions } from '../options/start-options.js'
-import { CLUSTER_KEYS } from '../options/start-options.js'
-import type { LoadedSeed } from '../seed/loaded-seed.js'
+import { withoutPlacement } from '../options/placement.ts'
+import type { StartOptions } from '../options/start-options.ts'
+import { CLUSTER_KEYS } from '../options/start-options.ts'
+import type { LoadedSeed } from '../seed/loaded-seed.ts'
 
 export interface ProjectOptions extends StartOptions {
   /** The port of a listener for local containers. Only the command opens it. */

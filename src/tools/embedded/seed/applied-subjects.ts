@@ -1,6 +1,6 @@
-import { contentDigest, schemasDigest } from './digests.js'
-import type { SubjectSeed } from './schema-seed.js'
-import type { SeedRecord } from './seed-record.js'
+import { contentDigest, schemasDigest } from './digests.ts'
+import type { SubjectSeed } from './schema-seed.ts'
+import type { SeedRecord } from './seed-record.ts'
 
 /** The state of a seed's subject, compared with the last start that had it. */
 export interface SubjectEdits {
@@ -18,8 +18,11 @@ export class AppliedSubjects {
   readonly #current = new Map<string, readonly string[]>()
   /** The digest of each subject's last applied schemas, which includes that of their references. */
   readonly #digests = new Map<string, string>()
+  private readonly record: SeedRecord
 
-  constructor(private readonly record: SeedRecord) {}
+  constructor(record: SeedRecord) {
+    this.record = record
+  }
 
   editsOf(name: string, seed: SubjectSeed): SubjectEdits {
     const previous = this.record.subjects.get(contentDigest(name))

@@ -1,15 +1,15 @@
 // A start deletes nothing until its seeds are applied. It then compares each topic's settings with those under which
 // its records were kept. A topic whose settings are stricter is not cleaned up, until that is confirmed.
 
-import { isInternalTopic } from '../../../broker/internal-topic.js'
-import { queueMicrotask } from '../../../env/time/machine-time.js'
-import { ConfigResourceType } from '../../../metadata/config/resource.js'
-import type { TopicImage } from '../../../metadata/topic.js'
-import { CleanupGate } from '../../../storage/directories/cleanup-gate.js'
-import { PROJECT_MARKER_FILE } from '../../../storage/file-names.js'
-import type { LocalBrokers } from '../../diagnostics/local-broker.js'
-import type { ImageTopic } from '../image/image.js'
-import { type CleanupSetting, type CleanupSettings, DEFAULT_CLEANUP } from './cleanup-defaults.js'
+import { isInternalTopic } from '../../../broker/internal-topic.ts'
+import { queueMicrotask } from '../../../env/time/machine-time.ts'
+import { ConfigResourceType } from '../../../metadata/config/resource.ts'
+import type { TopicImage } from '../../../metadata/topic.ts'
+import { CleanupGate } from '../../../storage/directories/cleanup-gate.ts'
+import { PROJECT_MARKER_FILE } from '../../../storage/file-names.ts'
+import type { LocalBrokers } from '../../diagnostics/local-broker.ts'
+import type { ImageTopic } from '../image/image.ts'
+import { type CleanupSetting, type CleanupSettings, DEFAULT_CLEANUP } from './cleanup-defaults.ts'
 import {
   CLEANUP_SETTINGS,
   changedSettings,
@@ -17,10 +17,10 @@ import {
   isStricter,
   stricterSettings,
   UNKNOWN_LIMIT,
-} from './cleanup-settings.js'
-import { clusterDirectoryOf } from './data-protection.js'
-import { type KeptTopic, SeedRecord } from './seed-record.js'
-import { openHistory } from './seed-tracker.js'
+} from './cleanup-settings.ts'
+import { clusterDirectoryOf } from './data-protection.ts'
+import { type KeptTopic, SeedRecord } from './seed-record.ts'
+import { openHistory } from './seed-tracker.ts'
 
 /** A setting that can delete records which a topic's earlier settings retain. */
 export interface StricterSetting {
@@ -64,8 +64,11 @@ export class CleanupHold {
   #isManaged = false
   /** Undefined until the clean-up has started. */
   #running: (() => LocalBrokers) | undefined
+  private readonly options: CleanupHoldOptions
 
-  constructor(private readonly options: CleanupHoldOptions = {}) {}
+  constructor(options: CleanupHoldOptions = {}) {
+    this.options = options
+  }
 
   /** Whether the data directory has holds. Known after {@link beforeSeeds}. */
   get isManaged(): boolean {

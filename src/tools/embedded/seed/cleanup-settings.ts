@@ -1,8 +1,8 @@
 // The settings that let a broker delete records, and the one comparison of them.
 
-import type { BrokerServices } from '../../../broker/services.js'
-import { ConfigException } from '../../../metadata/config/config-exception.js'
-import { type CleanupSetting, type CleanupSettings, DEFAULT_CLEANUP } from './cleanup-defaults.js'
+import type { BrokerServices } from '../../../broker/services.ts'
+import { ConfigException } from '../../../metadata/config/config-exception.ts'
+import { type CleanupSetting, type CleanupSettings, DEFAULT_CLEANUP } from './cleanup-defaults.ts'
 
 export const CLEANUP_SETTINGS = Object.keys(DEFAULT_CLEANUP) as CleanupSetting[]
 

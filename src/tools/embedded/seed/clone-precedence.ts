@@ -1,8 +1,8 @@
 // A clone is the initial state of a broker, and wins over other seeds.
 
-import { listed } from '../../../util/format.js'
-import { isClone, type LoadedSeed, locateIn } from './loaded-seed.js'
-import type { GroupSeed } from './seed.js'
+import { listed } from '../../../util/format.ts'
+import { isClone, type LoadedSeed, locateIn } from './loaded-seed.ts'
+import type { GroupSeed } from './seed.ts'
 
 const MAX_NAMED = 20
 

@@ -1,7 +1,7 @@
 // A data directory has a user's records, and can have keys and passwords.
 
-import { restrictToOwner, writeNewFile } from '../../../env/disk/host-files.js'
-import { NodeDisk } from '../../../env/disk/node-disk.js'
+import { restrictToOwner, writeNewFile } from '../../../env/disk/host-files.ts'
+import { NodeDisk } from '../../../env/disk/node-disk.ts'
 
 /** Without the comment, the file marks the data of a project of release 0.7.0. */
 const GITIGNORE = '# The data of a samsa broker\n*\n'

@@ -1,9 +1,9 @@
-import { configTexts } from '../../admin/config-texts.js'
-import { ROW_OPTIONS } from '../../record-io/read/row-options.js'
-import { jsonDigest, schemasDigest } from './digests.js'
-import type { LoadedSeed } from './loaded-seed.js'
-import type { SubjectSeed } from './schema-seed.js'
-import type { TopicSeed } from './seed.js'
+import { configTexts } from '../../admin/config-texts.ts'
+import { ROW_OPTIONS } from '../../record-io/read/row-options.ts'
+import { jsonDigest, schemasDigest } from './digests.ts'
+import type { LoadedSeed } from './loaded-seed.ts'
+import type { SubjectSeed } from './schema-seed.ts'
+import type { TopicSeed } from './seed.ts'
 
 export interface DeclaredTopic {
   readonly partitions: number | undefined

@@ -1,5 +1,5 @@
-import { createHash } from '../../../env/crypto.js'
-import { type SubjectSeed, schemaContent } from './schema-seed.js'
+import { createHash } from '../../../env/crypto.ts'
+import { type SubjectSeed, schemaContent } from './schema-seed.ts'
 
 export const contentDigest = (content: string | Uint8Array): string =>
   createHash('sha256').update(content).digest('base64')

@@ -1,8 +1,8 @@
-import { invalidKey } from '../../../util/key-path.js'
-import { MAX_KEYS, MAX_RANDOM_SEED } from '../../record-io/generate/model.js'
-import { objectAt, requireInteger } from '../../record-io/values/record-seed.js'
-import { timestampMs } from '../../record-io/values/timestamp.js'
-import { checkTemplate, type TemplateSeed } from './template-seed.js'
+import { invalidKey } from '../../../util/key-path.ts'
+import { MAX_KEYS, MAX_RANDOM_SEED } from '../../record-io/generate/model.ts'
+import { objectAt, requireInteger } from '../../record-io/values/record-seed.ts'
+import { timestampMs } from '../../record-io/values/timestamp.ts'
+import { checkTemplate, type TemplateSeed } from './template-seed.ts'
 
 /** Records to generate from a topic's `valueSchema`, from a template, or from both. */
 export interface GenerateSeed extends TemplateSeed {

@@ -1,16 +1,16 @@
 /** Generates the records of a seed's topic. They depend only on the seed, so every machine gets the same. */
-import { WorkBudget } from '../../../env/time/scheduler.js'
-import { finishesWithin } from '../../../env/time/time-limit.js'
+import { WorkBudget } from '../../../env/time/scheduler.ts'
+import { finishesWithin } from '../../../env/time/time-limit.ts'
 import {
   compileGenerator,
   type GeneratorSchema,
   type RecordGenerator,
-} from '../../record-io/generate/generator.js'
-import type { RecordSource, SourceRecord } from '../../record-io/read/record-source.js'
-import { timestampMs } from '../../record-io/values/timestamp.js'
-import { sizeBound } from '../../record-io/write/produce-records.js'
-import { contentDigest } from './digests.js'
-import type { TopicSeed } from './seed.js'
+} from '../../record-io/generate/generator.ts'
+import type { RecordSource, SourceRecord } from '../../record-io/read/record-source.ts'
+import { timestampMs } from '../../record-io/values/timestamp.ts'
+import { sizeBound } from '../../record-io/write/produce-records.ts'
+import { contentDigest } from './digests.ts'
+import type { TopicSeed } from './seed.ts'
 
 const DEFAULT_START_MS = Date.UTC(2026, 0, 1)
 const STEP_MS = 1000
@@ -48,7 +48,7 @@ async function templatedRows(
   { name, seed, template, schema, nowMs }: GeneratedTopic,
   rows: RecordSource,
 ): Promise<RecordSource> {
-  const { compileRowTemplate } = await import('../../record-io/generate/row-template.js')
+  const { compileRowTemplate } = await import('../../record-io/generate/row-template.ts')
   const { apply } = compileRowTemplate({
     ...seed,
     template: template!,

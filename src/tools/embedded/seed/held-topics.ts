@@ -1,9 +1,9 @@
 // The messages about settings that can delete records which earlier settings retain.
 
-import { listed } from '../../../util/format.js'
-import { groupBy } from '../../../util/group-by.js'
-import type { StricterSetting } from './cleanup-hold.js'
-import { UNKNOWN_LIMIT } from './cleanup-settings.js'
+import { listed } from '../../../util/format.ts'
+import { groupBy } from '../../../util/group-by.ts'
+import type { StricterSetting } from './cleanup-hold.ts'
+import { UNKNOWN_LIMIT } from './cleanup-settings.ts'
 
 const MAX_NAMED_TOPICS = 20
 

@@ -1,10 +1,10 @@
-import type { Locate, Problem } from '../../../util/key-path.js'
-import type { RecordSource } from '../../record-io/read/record-source.js'
-import type { CopiedSubject } from '../../record-io/schemas/schema-copy.js'
-import type { RecordImport } from '../../record-io/write/record-import.js'
-import type { Image } from '../image/image.js'
-import type { Seed } from './seed.js'
-import type { SeedVersions } from './subject-updates.js'
+import type { Locate, Problem } from '../../../util/key-path.ts'
+import type { RecordSource } from '../../record-io/read/record-source.ts'
+import type { CopiedSubject } from '../../record-io/schemas/schema-copy.ts'
+import type { RecordImport } from '../../record-io/write/record-import.ts'
+import type { Image } from '../image/image.ts'
+import type { Seed } from './seed.ts'
+import type { SeedVersions } from './subject-updates.ts'
 
 /** A validated seed. */
 export interface LoadedSeed extends Seed {

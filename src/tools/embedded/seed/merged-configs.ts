@@ -1,7 +1,7 @@
 // A start changes the configs of a topic that has had records once, after all seeds.
 
-import { type LoadedSeed, locateIn } from './loaded-seed.js'
-import type { TopicSeed } from './seed.js'
+import { type LoadedSeed, locateIn } from './loaded-seed.ts'
+import type { TopicSeed } from './seed.ts'
 
 export interface MergedConfigs {
   readonly configs: NonNullable<TopicSeed['configs']>

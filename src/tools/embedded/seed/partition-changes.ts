@@ -1,6 +1,6 @@
-import { samsaCommand, shellOption } from '../../../util/shell-quote.js'
-import type { LoadedSeed } from './loaded-seed.js'
-import type { ShareGroupSeed } from './seed.js'
+import { samsaCommand, shellOption } from '../../../util/shell-quote.ts'
+import type { LoadedSeed } from './loaded-seed.ts'
+import type { ShareGroupSeed } from './seed.ts'
 
 /** A startup seed that fits the partition counts of the existing topics. */
 export interface FittedSeed {

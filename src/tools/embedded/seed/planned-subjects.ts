@@ -1,16 +1,19 @@
-import type { SchemaSource } from '../../schema-registry/format.js'
-import type { SchemaContent } from '../../schema-registry/model.js'
-import { fetchSource } from '../../schema-registry/references.js'
-import type { SchemaRegistry } from '../../schema-registry/registry.js'
-import { RegistryError, unlessAbsent } from '../../schema-registry/registry-error.js'
-import { LATEST_VERSION, type SubjectSeeds, schemaContent } from './schema-seed.js'
+import type { SchemaSource } from '../../schema-registry/format.ts'
+import type { SchemaContent } from '../../schema-registry/model.ts'
+import { fetchSource } from '../../schema-registry/references.ts'
+import type { SchemaRegistry } from '../../schema-registry/registry.ts'
+import { RegistryError, unlessAbsent } from '../../schema-registry/registry-error.ts'
+import { LATEST_VERSION, type SubjectSeeds, schemaContent } from './schema-seed.ts'
 
 /** The registry as it will be after a seed has registered its subjects. */
 export class PlannedSubjects {
-  constructor(
-    private readonly registry: SchemaRegistry,
-    private readonly subjects: SubjectSeeds,
-  ) {}
+  private readonly registry: SchemaRegistry
+  private readonly subjects: SubjectSeeds
+
+  constructor(registry: SchemaRegistry, subjects: SubjectSeeds) {
+    this.registry = registry
+    this.subjects = subjects
+  }
 
   /** Returns the versions that the seed will add to a subject. */
   async newVersions(subject: string): Promise<SchemaContent[]> {

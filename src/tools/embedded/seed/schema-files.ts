@@ -1,8 +1,8 @@
-import { errorAt, type Problem, withKeyName } from '../../../util/key-path.js'
-import { textOf } from '../../../util/text.js'
-import { schemaTypeOfFile } from '../../schema-registry/file-type.js'
-import type { SchemaContent, SchemaReference, SchemaType } from '../../schema-registry/model.js'
-import { importsOf, topLevelAvroNames } from '../../schema-registry/schema-imports.js'
+import { errorAt, type Problem, withKeyName } from '../../../util/key-path.ts'
+import { textOf } from '../../../util/text.ts'
+import { schemaTypeOfFile } from '../../schema-registry/file-type.ts'
+import type { SchemaContent, SchemaReference, SchemaType } from '../../schema-registry/model.ts'
+import { importsOf, topLevelAvroNames } from '../../schema-registry/schema-imports.ts'
 import {
   LATEST_VERSION,
   type SchemaSeed,
@@ -10,8 +10,8 @@ import {
   type SubjectSeeds,
   schemaContent,
   schemaPathOf,
-} from './schema-seed.js'
-import { directoryOf, pathIn, type SeedStorage } from './seed-storage.js'
+} from './schema-seed.ts'
+import { directoryOf, pathIn, type SeedStorage } from './seed-storage.ts'
 
 const MAX_SCHEMA_MIB = 32
 const ABSOLUTE_URI = /^(\/|[a-z][a-z\d+.-]*:)/i
@@ -40,6 +40,9 @@ export class SchemaFiles {
   /** The path of each subject that only an import defines. */
   readonly #imported = new Map<string, string>()
   readonly #texts = new Map<string, string | undefined>()
+  private readonly directory: string
+  private readonly storage: SeedStorage
+  private readonly protoPaths: readonly string[]
 
   /**
    * @param directory the prefix of relative paths
@@ -47,10 +50,13 @@ export class SchemaFiles {
    */
   constructor(
     subjects: SubjectSeeds,
-    private readonly directory: string,
-    private readonly storage: SeedStorage,
-    private readonly protoPaths: readonly string[] = [],
+    directory: string,
+    storage: SeedStorage,
+    protoPaths: readonly string[] = [],
   ) {
+    this.directory = directory
+    this.storage = storage
+    this.protoPaths = protoPaths
     this.#declared = new Map(Object.entries(subjects))
     for (const [subject, { versions = [] }] of this.#declared) {
       const path = this.#pathOf(versions.at(-1))

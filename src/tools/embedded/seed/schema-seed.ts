@@ -1,12 +1,12 @@
-import { errorAt, invalidKey } from '../../../util/key-path.js'
-import { objectAt, requireInteger } from '../../record-io/values/record-seed.js'
+import { errorAt, invalidKey } from '../../../util/key-path.ts'
+import { objectAt, requireInteger } from '../../record-io/values/record-seed.ts'
 import {
   COMPATIBILITY_LEVELS,
   type CompatibilityLevel,
   type SchemaContent,
   type SchemaReference,
   type SchemaType,
-} from '../../schema-registry/model.js'
+} from '../../schema-registry/model.ts'
 
 /** A schema version of a subject. */
 export interface SchemaSeed {

@@ -1,23 +1,23 @@
-import { ConfigResourceType } from '../../../metadata/config/resource.js'
-import type { TopicImage } from '../../../metadata/topic.js'
-import { counted } from '../../../util/format.js'
-import { groupIdListing, groupIds } from '../../admin/inspect/groups.js'
-import type { LocalBrokers } from '../../diagnostics/local-broker.js'
-import { LazyRegistry } from '../../schema-registry/lazy-registry.js'
-import type { SchemaRegistry } from '../../schema-registry/registry.js'
-import { stricterConfigs } from './cleanup-settings.js'
-import { withClonesFirst } from './clone-precedence.js'
-import { DeclaredState, type DeclaredTopic } from './declared-state.js'
-import type { LoadedSeed } from './loaded-seed.js'
-import { ALL_CONTEXTS } from './schema-seed.js'
+import { ConfigResourceType } from '../../../metadata/config/resource.ts'
+import type { TopicImage } from '../../../metadata/topic.ts'
+import { counted } from '../../../util/format.ts'
+import { groupIdListing, groupIds } from '../../admin/inspect/groups.ts'
+import type { LocalBrokers } from '../../diagnostics/local-broker.ts'
+import { LazyRegistry } from '../../schema-registry/lazy-registry.ts'
+import type { SchemaRegistry } from '../../schema-registry/registry.ts'
+import { stricterConfigs } from './cleanup-settings.ts'
+import { withClonesFirst } from './clone-precedence.ts'
+import { DeclaredState, type DeclaredTopic } from './declared-state.ts'
+import type { LoadedSeed } from './loaded-seed.ts'
+import { ALL_CONTEXTS } from './schema-seed.ts'
 import {
   type SeededRecords,
   type SeededTopic,
   type SeedHistory,
   SeedRecord,
-} from './seed-record.js'
-import { openHistory } from './seed-tracker.js'
-import { lookUpVersions } from './subject-updates.js'
+} from './seed-record.ts'
+import { openHistory } from './seed-tracker.ts'
+import { lookUpVersions } from './subject-updates.ts'
 
 /** A way in which a broker differs from a new one with the same seeds. */
 export interface SeedDifference {
@@ -44,11 +44,10 @@ export class SeedComparison {
   readonly #declared: DeclaredState
   /** The differences of subjects and groups that the start has found. */
   readonly #atStart: SeedDifference[] = []
+  private readonly running: () => LocalBrokers
 
-  private constructor(
-    private readonly running: () => LocalBrokers,
-    seeds: readonly LoadedSeed[],
-  ) {
+  private constructor(running: () => LocalBrokers, seeds: readonly LoadedSeed[]) {
+    this.running = running
     this.#declared = new DeclaredState(withClonesFirst(seeds).seeds)
   }
 

@@ -1,23 +1,23 @@
-import { jsonFitsHeap } from '../../../env/process/json-memory.js'
-import { isObject, parseJsonTree } from '../../../util/json.js'
-import { errorAt, type Locate } from '../../../util/key-path.js'
-import { textOf, textOrLatin1 } from '../../../util/text.js'
-import type { ReadLimits } from '../../record-io/read/read-limits.js'
-import { recordFile } from '../../record-io/read/record-file.js'
-import type { RecordSource } from '../../record-io/read/record-source.js'
-import type { RowOptions } from '../../record-io/read/row-options.js'
-import { EXACT_JSON, parseDocument, plainDocument } from '../../record-io/values/exact-records.js'
-import { jsonTextOf } from '../../record-io/values/seed-value.js'
-import { importCommand } from '../../record-io/write/import-command.js'
-import { RecordImport } from '../../record-io/write/record-import.js'
-import { contentDigest } from './digests.js'
-import { type LoadedSeed, locateIn } from './loaded-seed.js'
-import { hasSchemaFiles } from './schema-seed.js'
-import { checkSeed, type Seed, type TopicSeed } from './seed.js'
-import { jsonOutline, withLine } from './seed-lines.js'
-import { directoryOf, diskStorage, pathIn, requireFile, type SeedStorage } from './seed-storage.js'
-import { parseYaml, type YamlSeed } from './seed-yaml.js'
-import { templateFieldOf, templateFileOf } from './template-seed.js'
+import { jsonFitsHeap } from '../../../env/process/json-memory.ts'
+import { isObject, parseJsonTree } from '../../../util/json.ts'
+import { errorAt, type Locate } from '../../../util/key-path.ts'
+import { textOf, textOrLatin1 } from '../../../util/text.ts'
+import type { ReadLimits } from '../../record-io/read/read-limits.ts'
+import { recordFile } from '../../record-io/read/record-file.ts'
+import type { RecordSource } from '../../record-io/read/record-source.ts'
+import type { RowOptions } from '../../record-io/read/row-options.ts'
+import { EXACT_JSON, parseDocument, plainDocument } from '../../record-io/values/exact-records.ts'
+import { jsonTextOf } from '../../record-io/values/seed-value.ts'
+import { importCommand } from '../../record-io/write/import-command.ts'
+import { RecordImport } from '../../record-io/write/record-import.ts'
+import { contentDigest } from './digests.ts'
+import { type LoadedSeed, locateIn } from './loaded-seed.ts'
+import { hasSchemaFiles } from './schema-seed.ts'
+import { checkSeed, type Seed, type TopicSeed } from './seed.ts'
+import { jsonOutline, withLine } from './seed-lines.ts'
+import { directoryOf, diskStorage, pathIn, requireFile, type SeedStorage } from './seed-storage.ts'
+import { parseYaml, type YamlSeed } from './seed-yaml.ts'
+import { templateFieldOf, templateFileOf } from './template-seed.ts'
 
 export type SeedFormat = 'yaml' | 'json' | 'jsonl' | 'csv' | 'tsv'
 
@@ -91,7 +91,7 @@ export async function readSeed(
   topic?: string,
 ): Promise<LoadedSeed> {
   if (storage.isDirectory(path)) {
-    const { readClone } = await import('./clone/clone-seed.js')
+    const { readClone } = await import('./clone/clone-seed.ts')
     return withFiles(readClone(path, storage), '', storage)
   }
   const directory = directoryOf(path)
@@ -158,7 +158,7 @@ export async function withFiles(
     }
     const loaded = { ...seed, ...(fileDigests.size > 0 && { files, templates, fileDigests }) }
     if (hasSchemaFiles(seed.schemas)) {
-      const { SchemaFiles } = await import('./schema-files.js')
+      const { SchemaFiles } = await import('./schema-files.ts')
       const schemaFiles = new SchemaFiles(seed.schemas!, directory, storage)
       loaded.schemas = await schemaFiles.resolve()
       loaded.locate = (problem) => locateIn(seed, schemaFiles.withFile(problem))
@@ -317,7 +317,7 @@ async function parseYamlSeed(text: string, isUpload: boolean): Promise<YamlSeed>
   const isQuick =
     text.length <= MAX_INLINE_YAML_LENGTH && text.split('*').length <= MAX_INLINE_YAML_ALIASES + 1
   if (isQuick || !isUpload) return parseYaml(text)
-  return (await import('./threaded-yaml.js')).parseYamlInThread(text)
+  return (await import('./threaded-yaml.ts')).parseYamlInThread(text)
 }
 
 const parseJsonSeed = async (text: string) => ({

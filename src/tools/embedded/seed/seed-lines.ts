@@ -1,5 +1,5 @@
-import { type JsonNode, positionAt } from '../../../util/json.js'
-import type { Problem } from '../../../util/key-path.js'
+import { type JsonNode, positionAt } from '../../../util/json.ts'
+import type { Problem } from '../../../util/key-path.ts'
 
 /** A node of a JSON or YAML document, with its position. */
 export interface Outline {

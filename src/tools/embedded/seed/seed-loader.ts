@@ -1,40 +1,40 @@
-import { hasCode } from '../../../client/retry.js'
-import { addressText } from '../../../env/net/address-text.js'
-import { WorkBudget } from '../../../env/time/scheduler.js'
-import { ConfigException } from '../../../metadata/config/config-exception.js'
-import { ConfigResourceType } from '../../../metadata/config/resource.js'
-import { ErrorCode, errorName, KafkaError } from '../../../protocol/errors.js'
-import type { Locate, Problem } from '../../../util/key-path.js'
-import type { Admin } from '../../admin/admin.js'
-import { configTexts } from '../../admin/config-texts.js'
-import { groupIds } from '../../admin/inspect/groups.js'
-import { commitsOf } from '../../admin/offsets-by-topic.js'
-import type { OffsetToCommit } from '../../admin/views.js'
-import type { LocalBrokers } from '../../diagnostics/local-broker.js'
-import type { SourceRecord } from '../../record-io/read/record-source.js'
-import { prepareRecord } from '../../record-io/write/produce-records.js'
-import { type ImportTopic, RecordImport } from '../../record-io/write/record-import.js'
-import type { TopicConfigs } from '../../record-io/write/record-summary.js'
-import { SCHEMAS_TOPIC } from '../../schema-registry/model.js'
-import type { SchemaRegistry } from '../../schema-registry/registry.js'
-import { AppliedSubjects } from './applied-subjects.js'
-import { stricterConfigs } from './cleanup-settings.js'
-import { DeclaredState } from './declared-state.js'
-import { type LoadedSeed, locateIn } from './loaded-seed.js'
-import { mergeConfigs, withoutMergedConfigs } from './merged-configs.js'
-import { keepPartitionCounts } from './partition-changes.js'
-import { ALL_CONTEXTS } from './schema-seed.js'
-import type { GroupSeed, Seed, ShareGroupSeed, TopicRecordSeed, TopicSeed } from './seed.js'
-import { SeedRecord } from './seed-record.js'
-import { SeedRetention } from './seed-retention.js'
-import type { SeedSerializer } from './seed-serializer.js'
-import { allRecords } from './seed-sources.js'
-import { hasHadRecords, SeedTracker } from './seed-tracker.js'
-import { type RecordRun, runsOf, TransactionWriter } from './seed-transactions.js'
-import { shareGroupsWarning } from './share-groups-warning.js'
-import { registerSubjects } from './subject-registration.js'
-import { SubjectUpdates } from './subject-updates.js'
-import { withTopicSubjects } from './topic-subjects.js'
+import { hasCode } from '../../../client/retry.ts'
+import { addressText } from '../../../env/net/address-text.ts'
+import { WorkBudget } from '../../../env/time/scheduler.ts'
+import { ConfigException } from '../../../metadata/config/config-exception.ts'
+import { ConfigResourceType } from '../../../metadata/config/resource.ts'
+import { ErrorCode, errorName, KafkaError } from '../../../protocol/errors.ts'
+import type { Locate, Problem } from '../../../util/key-path.ts'
+import type { Admin } from '../../admin/admin.ts'
+import { configTexts } from '../../admin/config-texts.ts'
+import { groupIds } from '../../admin/inspect/groups.ts'
+import { commitsOf } from '../../admin/offsets-by-topic.ts'
+import type { OffsetToCommit } from '../../admin/views.ts'
+import type { LocalBrokers } from '../../diagnostics/local-broker.ts'
+import type { SourceRecord } from '../../record-io/read/record-source.ts'
+import { prepareRecord } from '../../record-io/write/produce-records.ts'
+import { type ImportTopic, RecordImport } from '../../record-io/write/record-import.ts'
+import type { TopicConfigs } from '../../record-io/write/record-summary.ts'
+import { SCHEMAS_TOPIC } from '../../schema-registry/model.ts'
+import type { SchemaRegistry } from '../../schema-registry/registry.ts'
+import { AppliedSubjects } from './applied-subjects.ts'
+import { stricterConfigs } from './cleanup-settings.ts'
+import { DeclaredState } from './declared-state.ts'
+import { type LoadedSeed, locateIn } from './loaded-seed.ts'
+import { mergeConfigs, withoutMergedConfigs } from './merged-configs.ts'
+import { keepPartitionCounts } from './partition-changes.ts'
+import { ALL_CONTEXTS } from './schema-seed.ts'
+import type { GroupSeed, Seed, ShareGroupSeed, TopicRecordSeed, TopicSeed } from './seed.ts'
+import { SeedRecord } from './seed-record.ts'
+import { SeedRetention } from './seed-retention.ts'
+import type { SeedSerializer } from './seed-serializer.ts'
+import { allRecords } from './seed-sources.ts'
+import { hasHadRecords, SeedTracker } from './seed-tracker.ts'
+import { type RecordRun, runsOf, TransactionWriter } from './seed-transactions.ts'
+import { shareGroupsWarning } from './share-groups-warning.ts'
+import { registerSubjects } from './subject-registration.ts'
+import { SubjectUpdates } from './subject-updates.ts'
+import { withTopicSubjects } from './topic-subjects.ts'
 
 type Topics = readonly (readonly [name: string, seed: TopicSeed | null])[]
 
@@ -65,8 +65,11 @@ export interface SeedInput {
 export class SeedLoader {
   /** The topics that earlier seeds of this loader have created. */
   readonly #created = new Set<string>()
+  private readonly options: SeedLoaderOptions
 
-  constructor(private readonly options: SeedLoaderOptions) {}
+  constructor(options: SeedLoaderOptions) {
+    this.options = options
+  }
 
   /** Reads a seed's records while the broker serves clients. A worker thread generates them. @throws like {@link apply} */
   readAhead(seed: LoadedSeed): Promise<SeedInput> {
@@ -375,7 +378,7 @@ export class SeedLoader {
     topics: Topics,
   ): Promise<SeedSerializer | undefined> {
     if (!topics.some(([, topic]) => needsSchema(topic))) return undefined
-    const { SeedSerializer } = await import('./seed-serializer.js')
+    const { SeedSerializer } = await import('./seed-serializer.ts')
     return new SeedSerializer(await this.options.registry!(), schemas, schemaVersions)
   }
 

@@ -4,7 +4,7 @@ import {
   newPartitions,
   newRecordFields,
   OffsetsByTopic,
-} from '../../admin/models.js'
+} from '../../admin/models.ts'
 import {
   anything,
   either,
@@ -15,9 +15,9 @@ import {
   object,
   oneOf,
   text,
-} from '../../http/schema.js'
-import { OPTION_VALUES, ROW_OPTIONS } from '../../record-io/read/row-options.js'
-import { COMPATIBILITY_LEVELS } from '../../schema-registry/model.js'
+} from '../../http/schema.ts'
+import { OPTION_VALUES, ROW_OPTIONS } from '../../record-io/read/row-options.ts'
+import { COMPATIBILITY_LEVELS } from '../../schema-registry/model.ts'
 
 const SeededRecord = object(
   {},

@@ -1,8 +1,8 @@
-import { type Disk, DiskError } from '../../../env/disk/disk.js'
-import type { Logger } from '../../../env/logger.js'
-import { SEED_RECORD_FILE } from '../../../storage/file-names.js'
-import type { LocalBrokers } from '../../diagnostics/local-broker.js'
-import type { CleanupSettings } from './cleanup-defaults.js'
+import { type Disk, DiskError } from '../../../env/disk/disk.ts'
+import type { Logger } from '../../../env/logger.ts'
+import { SEED_RECORD_FILE } from '../../../storage/file-names.ts'
+import type { LocalBrokers } from '../../diagnostics/local-broker.ts'
+import type { CleanupSettings } from './cleanup-defaults.ts'
 
 const SUBJECT_LINE = /^(\S+) (\S+)$/gm
 const HISTORY_PREFIX = '# history '

@@ -1,6 +1,6 @@
-import { configTexts } from '../../admin/config-texts.js'
-import { type Expiry, keepingConfigs, refuseExpiries } from '../../record-io/write/expiry.js'
-import type { TopicSeed } from './seed.js'
+import { configTexts } from '../../admin/config-texts.ts'
+import { type Expiry, keepingConfigs, refuseExpiries } from '../../record-io/write/expiry.ts'
+import type { TopicSeed } from './seed.ts'
 
 interface TopicOrigin {
   /** Whether the seeds create the topic. */

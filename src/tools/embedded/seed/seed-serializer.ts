@@ -1,22 +1,22 @@
-import { errorAt, type Problem, problemAt } from '../../../util/key-path.js'
-import type { GeneratorSchema } from '../../record-io/generate/model.js'
-import type { RecordSource } from '../../record-io/read/record-source.js'
-import { InvalidValueError, SchemaSerializer } from '../../record-io/schemas/schema-serializer.js'
-import { withSerializedKeys } from '../../record-io/schemas/serialized-keys.js'
-import { serializedSource } from '../../record-io/schemas/serialized-source.js'
-import type { RecordSeed } from '../../record-io/values/record-seed.js'
-import { isBytes, jsonTextOf } from '../../record-io/values/seed-value.js'
-import { requireNoWriteRule } from '../../schema-registry/contracts.js'
-import { setSchemaId } from '../../schema-registry/decoding/framing.js'
-import type { SchemaSource } from '../../schema-registry/format.js'
-import type { SchemaContent, SubjectSchema } from '../../schema-registry/model.js'
-import type { SchemaRegistry } from '../../schema-registry/registry.js'
-import { RegistryError, unlessAbsent } from '../../schema-registry/registry-error.js'
-import { PlannedSubjects } from './planned-subjects.js'
-import type { SubjectSeed } from './schema-seed.js'
-import type { TopicSeed } from './seed.js'
-import { RejectedSchemaError, registerSubjects } from './subject-registration.js'
-import type { SeedVersions } from './subject-updates.js'
+import { errorAt, type Problem, problemAt } from '../../../util/key-path.ts'
+import type { GeneratorSchema } from '../../record-io/generate/model.ts'
+import type { RecordSource } from '../../record-io/read/record-source.ts'
+import { InvalidValueError, SchemaSerializer } from '../../record-io/schemas/schema-serializer.ts'
+import { withSerializedKeys } from '../../record-io/schemas/serialized-keys.ts'
+import { serializedSource } from '../../record-io/schemas/serialized-source.ts'
+import type { RecordSeed } from '../../record-io/values/record-seed.ts'
+import { isBytes, jsonTextOf } from '../../record-io/values/seed-value.ts'
+import { requireNoWriteRule } from '../../schema-registry/contracts.ts'
+import { setSchemaId } from '../../schema-registry/decoding/framing.ts'
+import type { SchemaSource } from '../../schema-registry/format.ts'
+import type { SchemaContent, SubjectSchema } from '../../schema-registry/model.ts'
+import type { SchemaRegistry } from '../../schema-registry/registry.ts'
+import { RegistryError, unlessAbsent } from '../../schema-registry/registry-error.ts'
+import { PlannedSubjects } from './planned-subjects.ts'
+import type { SubjectSeed } from './schema-seed.ts'
+import type { TopicSeed } from './seed.ts'
+import { RejectedSchemaError, registerSubjects } from './subject-registration.ts'
+import type { SeedVersions } from './subject-updates.ts'
 
 /** A subject's latest schema. It has no id until the seed has registered it. */
 type PlannedSchema = SchemaContent & { readonly id?: number }
@@ -29,12 +29,18 @@ export class SeedSerializer {
   readonly warnings: Problem[] = []
   readonly #planned: PlannedSubjects
   readonly #withoutId: { subject: string; schema: SchemaContent; assign(id: number): void }[] = []
+  private readonly registry: SchemaRegistry
+  private readonly subjects: Readonly<Record<string, SubjectSeed>>
+  private readonly versions: SeedVersions
 
   constructor(
-    private readonly registry: SchemaRegistry,
-    private readonly subjects: Readonly<Record<string, SubjectSeed>>,
-    private readonly versions: SeedVersions = new Map(),
+    registry: SchemaRegistry,
+    subjects: Readonly<Record<string, SubjectSeed>>,
+    versions: SeedVersions = new Map(),
   ) {
+    this.registry = registry
+    this.subjects = subjects
+    this.versions = versions
     this.#planned = new PlannedSubjects(registry, subjects)
   }
 

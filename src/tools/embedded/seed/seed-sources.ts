@@ -1,7 +1,7 @@
-import { type Problem, problemAt } from '../../../util/key-path.js'
-import type { RecordSource, SourceRecord } from '../../record-io/read/record-source.js'
-import type { LoadedSeed } from './loaded-seed.js'
-import type { SeedSerializer } from './seed-serializer.js'
+import { type Problem, problemAt } from '../../../util/key-path.ts'
+import type { RecordSource, SourceRecord } from '../../record-io/read/record-source.ts'
+import type { LoadedSeed } from './loaded-seed.ts'
+import type { SeedSerializer } from './seed-serializer.ts'
 
 /** The records of a file or a generator. */
 interface NamedSource {
@@ -41,8 +41,8 @@ export async function allRecords(
     const place = { name: file ?? `topics.${name}.generate`, isKey: file === undefined }
     try {
       const generatedRecords = usesWorker
-        ? (await import('./threaded-generator.js')).generateInThread
-        : (await import('./generated-records.js')).generatedRecords
+        ? (await import('./threaded-generator.ts')).generateInThread
+        : (await import('./generated-records.ts')).generatedRecords
       const schema = valueSchema ? await serializer!.schema(valueSchema) : undefined
       const generated = await generatedRecords({ name, seed: topic, template, schema, nowMs }, rows)
       sources.push({ ...place, source: await serialized(generated.source) })

@@ -1,7 +1,7 @@
-import { absolutePath } from '../../../env/disk/absolute-path.js'
-import { fileChunks, isNamedDirectory, namedPathType } from '../../../env/disk/host-files.js'
-import { NodeDisk } from '../../../env/disk/node-disk.js'
-import { type ReadLimits, UPLOAD_LIMITS } from '../../record-io/read/read-limits.js'
+import { absolutePath } from '../../../env/disk/absolute-path.ts'
+import { fileChunks, isNamedDirectory, namedPathType } from '../../../env/disk/host-files.ts'
+import { NodeDisk } from '../../../env/disk/node-disk.ts'
+import { type ReadLimits, UPLOAD_LIMITS } from '../../record-io/read/read-limits.ts'
 
 const MIB = 1024 * 1024
 

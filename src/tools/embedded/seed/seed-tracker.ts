@@ -1,13 +1,13 @@
-import { ConfigResourceType } from '../../../metadata/config/resource.js'
-import type { LocalBrokers } from '../../diagnostics/local-broker.js'
-import { DeclaredState, type DeclaredTopic } from './declared-state.js'
-import type { LoadedSeed } from './loaded-seed.js'
+import { ConfigResourceType } from '../../../metadata/config/resource.ts'
+import type { LocalBrokers } from '../../diagnostics/local-broker.ts'
+import { DeclaredState, type DeclaredTopic } from './declared-state.ts'
+import type { LoadedSeed } from './loaded-seed.ts'
 import {
   type SeededSubject,
   type SeededTopic,
   type SeedHistory,
   SeedRecord,
-} from './seed-record.js'
+} from './seed-record.ts'
 
 /** The names that a broker had before its startup seeds were applied. */
 export interface ExistingNames {
@@ -21,12 +21,12 @@ export class SeedTracker {
   readonly #history: SeedHistory
   /** The topics whose records this start writes. */
   readonly #loading = new Set<string>()
+  private readonly running: LocalBrokers
+  private readonly record: SeedRecord
 
-  constructor(
-    private readonly running: LocalBrokers,
-    private readonly record: SeedRecord,
-    seeds: readonly LoadedSeed[],
-  ) {
+  constructor(running: LocalBrokers, record: SeedRecord, seeds: readonly LoadedSeed[]) {
+    this.running = running
+    this.record = record
     this.#declared = new DeclaredState(seeds)
     this.#history = openHistory(record, running)
   }

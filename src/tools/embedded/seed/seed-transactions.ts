@@ -1,16 +1,16 @@
-import { isRetriable, retry } from '../../../client/retry.js'
-import { ErrorCode, errorName, KafkaError } from '../../../protocol/errors.js'
-import { incrementSequence } from '../../../protocol/records/batch.js'
+import { isRetriable, retry } from '../../../client/retry.ts'
+import { ErrorCode, errorName, KafkaError } from '../../../protocol/errors.ts'
+import { incrementSequence } from '../../../protocol/records/batch.ts'
 import {
   AddPartitionsToTxnRequest,
   AddPartitionsToTxnResponse,
-} from '../../../protocol/schema/add-partitions-to-txn.js'
-import { EndTxnRequest, EndTxnResponse } from '../../../protocol/schema/end-txn.js'
-import { Admin } from '../../admin/admin.js'
-import type { LocalBrokers } from '../../diagnostics/local-broker.js'
-import { PackedRecords, type PreparedRecord } from '../../record-io/write/packed-records.js'
-import { Partitioner, type TargetTopic, TopicWriter } from '../../record-io/write/topic-writer.js'
-import type { SeededTransaction } from './seed.js'
+} from '../../../protocol/schema/add-partitions-to-txn.ts'
+import { EndTxnRequest, EndTxnResponse } from '../../../protocol/schema/end-txn.ts'
+import { Admin } from '../../admin/admin.ts'
+import type { LocalBrokers } from '../../diagnostics/local-broker.ts'
+import { PackedRecords, type PreparedRecord } from '../../record-io/write/packed-records.ts'
+import { Partitioner, type TargetTopic, TopicWriter } from '../../record-io/write/topic-writer.ts'
+import type { SeededTransaction } from './seed.ts'
 
 /** The last versions with which a producer adds partitions itself and keeps its epoch (KIP-890). */
 const ADD_PARTITIONS_VERSION = 3
@@ -50,12 +50,13 @@ export function runsOf(
 /** Writes seeded records in transactions, as a transactional producer would. */
 export class TransactionWriter {
   readonly #admin: Admin
+  private readonly running: LocalBrokers
+  private readonly nowMs: () => number
 
   /** @param nowMs supplies missing timestamps */
-  constructor(
-    private readonly running: LocalBrokers,
-    private readonly nowMs: () => number,
-  ) {
+  constructor(running: LocalBrokers, nowMs: () => number) {
+    this.running = running
+    this.nowMs = nowMs
     this.#admin = new Admin(() => running)
   }
 

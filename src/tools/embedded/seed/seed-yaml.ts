@@ -1,9 +1,9 @@
 import type { Alias, Document, Node, Pair, Scalar, YAMLError } from 'yaml'
-import { heapLimitBytes } from '../../../env/process/heap.js'
-import { isArray, isObject, type Json, JsonNumber, positionAt } from '../../../util/json.js'
-import { YamlScalar } from '../../record-io/values/exact-records.js'
-import type { Outline } from './seed-lines.js'
-import { requireHeapForYaml } from './yaml-memory.js'
+import { heapLimitBytes } from '../../../env/process/heap.ts'
+import { isArray, isObject, type Json, JsonNumber, positionAt } from '../../../util/json.ts'
+import { YamlScalar } from '../../record-io/values/exact-records.ts'
+import type { Outline } from './seed-lines.ts'
+import { requireHeapForYaml } from './yaml-memory.ts'
 
 type Yaml = typeof import('yaml')
 type Path = readonly (string | number)[]
@@ -100,12 +100,12 @@ class Converter {
     Math.floor(heapLimitBytes() / HEAP_BYTES_PER_CHARACTER),
   )
   #expansion = 0
+  private readonly yaml: Yaml
+  private readonly text: string
 
-  constructor(
-    private readonly yaml: Yaml,
-    document: Document,
-    private readonly text: string,
-  ) {
+  constructor(yaml: Yaml, document: Document, text: string) {
+    this.yaml = yaml
+    this.text = text
     // The library searches the whole document for each alias.
     const anchors = new Map<string, Node>()
     yaml.visit(document, {

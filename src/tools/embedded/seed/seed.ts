@@ -1,14 +1,14 @@
-import { invalidKey } from '../../../util/key-path.js'
-import { checkRowOptions, ROW_OPTIONS, type RowOptions } from '../../record-io/read/row-options.js'
+import { invalidKey } from '../../../util/key-path.ts'
+import { checkRowOptions, ROW_OPTIONS, type RowOptions } from '../../record-io/read/row-options.ts'
 import {
   checkRecord,
   objectAt,
   type RecordSeed,
   requireInteger,
-} from '../../record-io/values/record-seed.js'
-import { checkGenerate, GENERATE_ROW_OPTIONS, type GenerateSeed } from './generate-seed.js'
-import { checkSubject, type SubjectSeed } from './schema-seed.js'
-import { checkTemplate, type TemplateSeed } from './template-seed.js'
+} from '../../record-io/values/record-seed.ts'
+import { checkGenerate, GENERATE_ROW_OPTIONS, type GenerateSeed } from './generate-seed.ts'
+import { checkSubject, type SubjectSeed } from './schema-seed.ts'
+import { checkTemplate, type TemplateSeed } from './template-seed.ts'
 
 const SEEDED_TRANSACTIONS = ['committed', 'aborted', 'open'] as const
 /** The state of the transaction in which a seeded record is written. */

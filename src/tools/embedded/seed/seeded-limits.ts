@@ -1,13 +1,13 @@
 // Removes the configs that delete records, and that the seed of another branch has left on a topic.
 
-import { ConfigResourceType } from '../../../metadata/config/resource.js'
-import { Admin } from '../../admin/admin.js'
-import type { LocalBrokers } from '../../diagnostics/local-broker.js'
-import { DEFAULT_CLEANUP } from './cleanup-defaults.js'
-import { stricterConfigs } from './cleanup-settings.js'
-import { DeclaredState } from './declared-state.js'
-import type { LoadedSeed } from './loaded-seed.js'
-import { SeedRecord } from './seed-record.js'
+import { ConfigResourceType } from '../../../metadata/config/resource.ts'
+import { Admin } from '../../admin/admin.ts'
+import type { LocalBrokers } from '../../diagnostics/local-broker.ts'
+import { DEFAULT_CLEANUP } from './cleanup-defaults.ts'
+import { stricterConfigs } from './cleanup-settings.ts'
+import { DeclaredState } from './declared-state.ts'
+import type { LoadedSeed } from './loaded-seed.ts'
+import { SeedRecord } from './seed-record.ts'
 
 /**
  * Resets the configs that an earlier project file has set, if the current seeds omit them and the defaults retain more.

@@ -1,4 +1,4 @@
-import { SHARE_VERSION } from '../../../metadata/features.js'
+import { SHARE_VERSION } from '../../../metadata/features.ts'
 
 /**
  * Returns a warning if the cluster does not support share groups. The caller then skips them, so that one

@@ -1,18 +1,18 @@
-import { problemAt } from '../../../util/key-path.js'
-import { registerWithId } from '../../record-io/schemas/schema-copy.js'
-import type { SchemaContent } from '../../schema-registry/model.js'
-import type { SchemaRegistry } from '../../schema-registry/registry.js'
-import { RegistryError, unlessAbsent } from '../../schema-registry/registry-error.js'
+import { problemAt } from '../../../util/key-path.ts'
+import { registerWithId } from '../../record-io/schemas/schema-copy.ts'
+import type { SchemaContent } from '../../schema-registry/model.ts'
+import type { SchemaRegistry } from '../../schema-registry/registry.ts'
+import { RegistryError, unlessAbsent } from '../../schema-registry/registry-error.ts'
 import {
   DEFAULT_LEVEL,
   incompatibleError,
   type ReviewedSchema,
   registerReviewed,
   reviewChange,
-} from '../../schema-registry/review.js'
-import { contextOf } from '../../schema-registry/state/subject-name.js'
-import { PlannedSubjects } from './planned-subjects.js'
-import { type SubjectSeed, type SubjectSeeds, schemaContent } from './schema-seed.js'
+} from '../../schema-registry/review.ts'
+import { contextOf } from '../../schema-registry/state/subject-name.ts'
+import { PlannedSubjects } from './planned-subjects.ts'
+import { type SubjectSeed, type SubjectSeeds, schemaContent } from './schema-seed.ts'
 
 /** The registry has rejected a seed's schema. The message names its subject and version. */
 export class RejectedSchemaError extends RegistryError {}

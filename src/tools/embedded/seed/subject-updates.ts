@@ -1,17 +1,17 @@
-import { type Problem, problemAt } from '../../../util/key-path.js'
-import type { SchemaReference } from '../../schema-registry/model.js'
-import type { SchemaRegistry } from '../../schema-registry/registry.js'
-import { REGISTRY_ERRORS, RegistryError } from '../../schema-registry/registry-error.js'
-import { registerReviewed } from '../../schema-registry/review.js'
-import type { AppliedSubjects } from './applied-subjects.js'
+import { type Problem, problemAt } from '../../../util/key-path.ts'
+import type { SchemaReference } from '../../schema-registry/model.ts'
+import type { SchemaRegistry } from '../../schema-registry/registry.ts'
+import { REGISTRY_ERRORS, RegistryError } from '../../schema-registry/registry-error.ts'
+import { registerReviewed } from '../../schema-registry/review.ts'
+import type { AppliedSubjects } from './applied-subjects.ts'
 import {
   LATEST_VERSION,
   type SchemaSeed,
   type SubjectSeed,
   type SubjectSeeds,
   schemaContent,
-} from './schema-seed.js'
-import { registerSubjects } from './subject-registration.js'
+} from './schema-seed.ts'
+import { registerSubjects } from './subject-registration.ts'
 
 /**
  * The registered version of each subject's last schema in a seed. It is not the latest one after an edit was
@@ -24,13 +24,16 @@ export class SubjectUpdates {
   /** Describes each change, and each schema that was not registered. */
   readonly warnings: Problem[] = []
   readonly versions = new Map<string, number>()
+  private readonly registry: SchemaRegistry
+  private readonly existing: ReadonlySet<string>
+  private readonly applied: AppliedSubjects
 
   /** @param existing the subjects that the registry had before this start */
-  constructor(
-    private readonly registry: SchemaRegistry,
-    private readonly existing: ReadonlySet<string>,
-    private readonly applied: AppliedSubjects,
-  ) {}
+  constructor(registry: SchemaRegistry, existing: ReadonlySet<string>, applied: AppliedSubjects) {
+    this.registry = registry
+    this.existing = existing
+    this.applied = applied
+  }
 
   /**
    * @param needsVersions whether to look up {@link versions} even if no subject has changed

@@ -1,5 +1,5 @@
-import { invalidKey } from '../../../util/key-path.js'
-import { TEMPLATE_FIELDS } from '../../record-io/values/exact-records.js'
+import { invalidKey } from '../../../util/key-path.ts'
+import { TEMPLATE_FIELDS } from '../../record-io/values/exact-records.ts'
 
 /** The template of generated records, or of the rows of a data file. */
 export interface TemplateSeed {

@@ -1,14 +1,14 @@
 // Generates a seed's records for a running broker. Patterns and sets of keys cannot yield to the event loop.
-import { deserialize, serialize } from '../../../env/process/heap.js'
-import { moduleBase } from '../../../env/process/runtime-require.js'
-import type { Job } from '../../../env/threads/executor.js'
-import { ThreadExecutor } from '../../../env/threads/thread-executor.js'
-import { WorkBudget } from '../../../env/time/scheduler.js'
-import { once } from '../../../protocol/once.js'
-import type { RecordSource, SourceRecord } from '../../record-io/read/record-source.js'
-import { TEMPLATE_FIELDS } from '../../record-io/values/exact-records.js'
-import { type GeneratedTopic, generatedRecords } from './generated-records.js'
-import type { TopicSeed } from './seed.js'
+import { deserialize, serialize } from '../../../env/process/heap.ts'
+import { moduleBase } from '../../../env/process/runtime-require.ts'
+import type { Job } from '../../../env/threads/executor.ts'
+import { ThreadExecutor } from '../../../env/threads/thread-executor.ts'
+import { WorkBudget } from '../../../env/time/scheduler.ts'
+import { once } from '../../../protocol/once.ts'
+import type { RecordSource, SourceRecord } from '../../record-io/read/record-source.ts'
+import { TEMPLATE_FIELDS } from '../../record-io/values/exact-records.ts'
+import { type GeneratedTopic, generatedRecords } from './generated-records.ts'
+import type { TopicSeed } from './seed.ts'
 
 /** The bundled source of `console/schemas/generator-worker.ts`. Defined by the build. */
 declare const SAMSA_GENERATOR_WORKER: string

@@ -1,11 +1,11 @@
 // Parses YAML for a running broker. The yaml package cannot yield to the event loop, so it runs in a worker thread.
-import { moduleBase } from '../../../env/process/runtime-require.js'
-import { type Executor, inlineExecutor } from '../../../env/threads/executor.js'
-import { ThreadExecutor } from '../../../env/threads/thread-executor.js'
-import { isArray, type Json, type JsonObject } from '../../../util/json.js'
-import { parseDocument, YamlScalar } from '../../record-io/values/exact-records.js'
-import { outlineParser, type YamlSeed } from './seed-yaml.js'
-import { type PlacedScalar, yamlJob } from './yaml-job.js'
+import { moduleBase } from '../../../env/process/runtime-require.ts'
+import { type Executor, inlineExecutor } from '../../../env/threads/executor.ts'
+import { ThreadExecutor } from '../../../env/threads/thread-executor.ts'
+import { isArray, type Json, type JsonObject } from '../../../util/json.ts'
+import { parseDocument, YamlScalar } from '../../record-io/values/exact-records.ts'
+import { outlineParser, type YamlSeed } from './seed-yaml.ts'
+import { type PlacedScalar, yamlJob } from './yaml-job.ts'
 
 /** The bundled source of `worker.ts`. Defined by the build. */
 declare const SAMSA_SEED_WORKER: string

@@ -1,7 +1,7 @@
-import { hasOwnEncoding, topicSubject } from '../../record-io/schemas/topic-schemas.js'
-import type { SchemaRegistry } from '../../schema-registry/registry.js'
-import type { LoadedSeed } from './loaded-seed.js'
-import type { TopicSeed } from './seed.js'
+import { hasOwnEncoding, topicSubject } from '../../record-io/schemas/topic-schemas.ts'
+import type { SchemaRegistry } from '../../schema-registry/registry.ts'
+import type { LoadedSeed } from './loaded-seed.ts'
+import type { TopicSeed } from './seed.ts'
 
 /**
  * Gives a topic with records its own subjects as `keySchema` and `valueSchema`, unless the seed sets those.

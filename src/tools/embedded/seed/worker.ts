@@ -1,5 +1,5 @@
-import { serveJobs } from '../../../env/threads/executor-thread.js'
-import { yamlJob } from './yaml-job.js'
+import { serveJobs } from '../../../env/threads/executor-thread.ts'
+import { yamlJob } from './yaml-job.ts'
 
 // The entry point of the worker for large YAML seeds. The build embeds it in the package as a string.
 serveJobs([yamlJob])

@@ -1,7 +1,7 @@
-import type { Job } from '../../../env/threads/executor.js'
-import { isArray, isObject, type Json, printJson } from '../../../util/json.js'
-import { YamlScalar } from '../../record-io/values/exact-records.js'
-import { parseYaml } from './seed-yaml.js'
+import type { Job } from '../../../env/threads/executor.ts'
+import { isArray, isObject, type Json, printJson } from '../../../util/json.ts'
+import { YamlScalar } from '../../record-io/values/exact-records.ts'
+import { parseYaml } from './seed-yaml.ts'
 
 type Path = readonly (string | number)[]
 

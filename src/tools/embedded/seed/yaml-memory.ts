@@ -1,4 +1,4 @@
-import { oldGenerationBytes } from '../../../env/process/json-memory.js'
+import { oldGenerationBytes } from '../../../env/process/json-memory.ts'
 
 const MIB = 2 ** 20
 /** The measured heap usage of the yaml package, which holds two trees of the whole document. */

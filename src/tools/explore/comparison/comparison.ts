@@ -4,11 +4,11 @@ import {
   inTopics,
   type PartitionState,
   type Partitions,
-} from '../evidence/end-state.js'
-import type { Observation } from '../trial/probe.js'
-import { referencesFor } from './references.js'
-import { compareResults } from './result-comparison.js'
-import { countIf, countsIn, describe, type Selector, sizeOf, sum } from './stored-records.js'
+} from '../evidence/end-state.ts'
+import type { Observation } from '../trial/probe.ts'
+import { referencesFor } from './references.ts'
+import { compareResults } from './result-comparison.ts'
+import { countIf, countsIn, describe, type Selector, sizeOf, sum } from './stored-records.ts'
 
 /** Each list has lines of evidence. */
 export interface Comparison {

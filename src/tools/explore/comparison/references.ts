@@ -1,6 +1,6 @@
 // Finds the end states of the undisturbed runs that correspond to the end state of a trial.
-import { type EndState, inTopics, recordsIn } from '../evidence/end-state.js'
-import type { Observation } from '../trial/probe.js'
+import { type EndState, inTopics, recordsIn } from '../evidence/end-state.ts'
+import type { Observation } from '../trial/probe.ts'
 
 /**
  * Returns a state for each undisturbed run that has one, with the topic names of the trial.

@@ -1,6 +1,6 @@
 // Finds the missing, duplicated and reordered results in one topic.
-import { counted, listed } from '../../../util/format.js'
-import { type EndState, inTopics, type Partitions, recordsIn } from '../evidence/end-state.js'
+import { counted, listed } from '../../../util/format.ts'
+import { type EndState, inTopics, type Partitions, recordsIn } from '../evidence/end-state.ts'
 import {
   copiedFields,
   countsBy,
@@ -8,8 +8,8 @@ import {
   type Matching,
   matchResults,
   type Run,
-} from './result-matching.js'
-import { countIf, countsIn, describe, type Selector, sizeOf } from './stored-records.js'
+} from './result-matching.ts'
+import { countIf, countsIn, describe, type Selector, sizeOf } from './stored-records.ts'
 
 const MAX_LISTED_FIELDS = 6
 

@@ -1,6 +1,6 @@
 // Identifies the same result in different runs, although it may contain timestamps and generated ids.
 
-import { createHash } from '../../../env/crypto.js'
+import { createHash } from '../../../env/crypto.ts'
 import {
   isArray,
   isObject,
@@ -8,8 +8,8 @@ import {
   JsonError,
   parseJson,
   printJson,
-} from '../../../util/json.js'
-import type { RecordView } from '../../admin/views.js'
+} from '../../../util/json.ts'
+import type { RecordView } from '../../admin/views.ts'
 
 /** Maximum number of fields of a key or value. A larger one is a single field. */
 const MAX_FIELDS = 100

@@ -1,5 +1,5 @@
 // Counts and lists the records of an end state.
-import { counted, listed } from '../../../util/format.js'
+import { counted, listed } from '../../../util/format.ts'
 import {
   type EndState,
   inTopics,
@@ -7,8 +7,8 @@ import {
   type Partitions,
   recordsIn,
   type StoredRecord,
-} from '../evidence/end-state.js'
-import { countsOf } from './result-matching.js'
+} from '../evidence/end-state.ts'
+import { countsOf } from './result-matching.ts'
 
 export type Selector = (record: StoredRecord, partition: PartitionState) => boolean
 

@@ -6,7 +6,7 @@ import {
   type Factory,
   type Response,
   signal,
-} from './disturbance.js'
+} from './disturbance.ts'
 
 /**
  * The times before the commit at which records are delivered, in ms. The first tolerates an inexact
@@ -37,12 +37,15 @@ class KillAtCommit implements DisturbanceHandler {
   /** The commit that follows a delivery. */
   #commit = signal()
   readonly #firstCommit = signal()
+  private readonly recordsPerDelivery: number
+  private readonly periodMs: number
+  private readonly context: DisturbanceContext
 
-  constructor(
-    private readonly recordsPerDelivery: number,
-    private readonly periodMs: number,
-    private readonly context: DisturbanceContext,
-  ) {}
+  constructor(recordsPerDelivery: number, periodMs: number, context: DisturbanceContext) {
+    this.recordsPerDelivery = recordsPerDelivery
+    this.periodMs = periodMs
+    this.context = context
+  }
 
   fire(call: Call): Promise<Response> {
     void this.context.clock.during(this.#run())

@@ -1,6 +1,6 @@
 // The disturbances of a deployment: a graceful shutdown, and two instances side by side.
-import { CLOSE_CONNECTION } from '../../../network/handler.js'
-import type { DisturbanceContext, Factory } from './disturbance.js'
+import { CLOSE_CONNECTION } from '../../../network/handler.ts'
+import type { DisturbanceContext, Factory } from './disturbance.ts'
 
 /** Time between SIGTERM and SIGKILL, in ms. */
 export const GRACE_MS = 20_000

@@ -1,9 +1,9 @@
 // One handler per disturbance that starts at a request. Each owns its state.
-import { CLOSE_CONNECTION } from '../../../network/handler.js'
-import { errorOf, isCommit, isSetup, type RequestDisturbance } from '../planning/plan.js'
-import { killAtCommit } from './auto-commit.js'
-import { secondInstance, sigterm } from './deployment.js'
-import { type Call, type Factory, signal } from './disturbance.js'
+import { CLOSE_CONNECTION } from '../../../network/handler.ts'
+import { errorOf, isCommit, isSetup, type RequestDisturbance } from '../planning/plan.ts'
+import { killAtCommit } from './auto-commit.ts'
+import { secondInstance, sigterm } from './deployment.ts'
+import { type Call, type Factory, signal } from './disturbance.ts'
 
 /** Slightly more than the default heartbeat interval of all common clients, in ms. */
 export const HEARTBEAT_WAIT_MS = 3200

@@ -1,14 +1,14 @@
 // The interface between the disturber and the handlers of the disturbances.
-import type { HandlerResponse } from '../../../network/handler.js'
-import type { Exchange } from '../../../network/interceptor.js'
-import type { ErrorName } from '../../../protocol/errors.js'
-import type { Step, Traffic } from '../evidence/traffic.js'
-import type { RequestDisturbance } from '../planning/plan.js'
-import type { Supervisor } from '../trial/supervisor.js'
-import type { TrialClock } from '../trial/trial-clock.js'
-import type { HeldPartitions } from './held-partitions.js'
-import type { Leadership } from './leadership.js'
-import type { Members } from './members.js'
+import type { HandlerResponse } from '../../../network/handler.ts'
+import type { Exchange } from '../../../network/interceptor.ts'
+import type { ErrorName } from '../../../protocol/errors.ts'
+import type { Step, Traffic } from '../evidence/traffic.ts'
+import type { RequestDisturbance } from '../planning/plan.ts'
+import type { Supervisor } from '../trial/supervisor.ts'
+import type { TrialClock } from '../trial/trial-clock.ts'
+import type { HeldPartitions } from './held-partitions.ts'
+import type { Leadership } from './leadership.ts'
+import type { Members } from './members.ts'
 
 export type Response = HandlerResponse<unknown>
 

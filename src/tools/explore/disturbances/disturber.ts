@@ -1,21 +1,21 @@
-import { CLOSE_CONNECTION, releaseResponse } from '../../../network/handler.js'
-import type { Exchange, Proceed, RequestInterceptor } from '../../../network/interceptor.js'
-import { ApiKey } from '../../../protocol/api-keys.js'
-import type { ErrorName } from '../../../protocol/errors.js'
-import type { InitProducerIdRequest } from '../../../protocol/schema/init-producer-id.js'
-import type { ProduceRequest } from '../../../protocol/schema/produce.js'
-import { FETCHES } from '../../embedded/faults/request-matcher.js'
-import type { KnownHangs } from '../evidence/known-hangs.js'
-import type { Step, Traffic } from '../evidence/traffic.js'
-import { isCommit, isSetup, type RequestDisturbance, splitsInput } from '../planning/plan.js'
-import type { Call, DisturbanceContext, DisturbanceHandler, Response } from './disturbance.js'
-import { createHandler } from './disturbance-handlers.js'
-import { errorResponse } from './error-responses.js'
-import type { HeldPartitions } from './held-partitions.js'
-import { HEARTBEATS, Members } from './members.js'
-import { limitRecords } from './partial-delivery.js'
-import { RefusedBatches } from './refused-batches.js'
-import { ServiceConnections } from './service-connections.js'
+import { CLOSE_CONNECTION, releaseResponse } from '../../../network/handler.ts'
+import type { Exchange, Proceed, RequestInterceptor } from '../../../network/interceptor.ts'
+import { ApiKey } from '../../../protocol/api-keys.ts'
+import type { ErrorName } from '../../../protocol/errors.ts'
+import type { InitProducerIdRequest } from '../../../protocol/schema/init-producer-id.ts'
+import type { ProduceRequest } from '../../../protocol/schema/produce.ts'
+import { FETCHES } from '../../embedded/faults/request-matcher.ts'
+import type { KnownHangs } from '../evidence/known-hangs.ts'
+import type { Step, Traffic } from '../evidence/traffic.ts'
+import { isCommit, isSetup, type RequestDisturbance, splitsInput } from '../planning/plan.ts'
+import type { Call, DisturbanceContext, DisturbanceHandler, Response } from './disturbance.ts'
+import { createHandler } from './disturbance-handlers.ts'
+import { errorResponse } from './error-responses.ts'
+import type { HeldPartitions } from './held-partitions.ts'
+import { HEARTBEATS, Members } from './members.ts'
+import { limitRecords } from './partial-delivery.ts'
+import { RefusedBatches } from './refused-batches.ts'
+import { ServiceConnections } from './service-connections.ts'
 
 /** Time that a client gets to react to a disturbed setup request before more records arrive, in ms. */
 const REACTION_MS = 500
@@ -49,8 +49,10 @@ export class Disturber implements RequestInterceptor {
   readonly #refused: RefusedBatches
   /** Handles the steps while a disturbance lasts. */
   #diversion: ((call: Call) => Promise<Response>) | undefined
+  private readonly options: DisturberOptions
 
-  constructor(private readonly options: DisturberOptions) {
+  constructor(options: DisturberOptions) {
+    this.options = options
     this.#connections = new ServiceConnections(options.clock.nowMs)
     this.#refused = new RefusedBatches(options.clock.nowMs)
     const context: DisturbanceContext = {

@@ -1,11 +1,11 @@
-import { type HandlerResponse, releaseResponse } from '../../../network/handler.js'
-import type { Exchange, Proceed } from '../../../network/interceptor.js'
-import { ApiKey } from '../../../protocol/api-keys.js'
-import { ErrorCode, type ErrorName, KafkaError } from '../../../protocol/errors.js'
-import type { FetchRequest, FetchResponse } from '../../../protocol/schema/fetch.js'
-import type { InitProducerIdRequest } from '../../../protocol/schema/init-producer-id.js'
-import type { MetadataResponse } from '../../../protocol/schema/metadata.js'
-import { messageOf } from '../evidence/traffic.js'
+import { type HandlerResponse, releaseResponse } from '../../../network/handler.ts'
+import type { Exchange, Proceed } from '../../../network/interceptor.ts'
+import { ApiKey } from '../../../protocol/api-keys.ts'
+import { ErrorCode, type ErrorName, KafkaError } from '../../../protocol/errors.ts'
+import type { FetchRequest, FetchResponse } from '../../../protocol/schema/fetch.ts'
+import type { InitProducerIdRequest } from '../../../protocol/schema/init-producer-id.ts'
+import type { MetadataResponse } from '../../../protocol/schema/metadata.ts'
+import { messageOf } from '../evidence/traffic.ts'
 
 const LIST_OFFSETS_WITH_OFFSET_NOT_AVAILABLE = 5
 const PRODUCE_WITH_STORAGE_ERROR = 4

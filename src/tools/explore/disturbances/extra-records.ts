@@ -1,17 +1,17 @@
-import type { HandlerResponse } from '../../../network/handler.js'
-import type { Exchange, Proceed, RequestInterceptor } from '../../../network/interceptor.js'
-import { ApiKey } from '../../../protocol/api-keys.js'
-import { KafkaError } from '../../../protocol/errors.js'
-import { type BatchInput, buildBatch, type RecordInput } from '../../../protocol/records/index.js'
-import { EndTxnRequest, EndTxnResponse } from '../../../protocol/schema/end-txn.js'
-import { ProduceRequest, ProduceResponse } from '../../../protocol/schema/produce.js'
-import { Admin } from '../../admin/admin.js'
-import { errorCodesIn } from '../../cluster-client/response-errors.js'
-import type { LocalBrokers } from '../../diagnostics/local-broker.js'
-import type { Sample } from '../evidence/traffic.js'
-import { type ExtraRecords, isPoison } from '../planning/plan.js'
-import type { TrialClock } from '../trial/trial-clock.js'
-import { poisoned } from './poison.js'
+import type { HandlerResponse } from '../../../network/handler.ts'
+import type { Exchange, Proceed, RequestInterceptor } from '../../../network/interceptor.ts'
+import { ApiKey } from '../../../protocol/api-keys.ts'
+import { KafkaError } from '../../../protocol/errors.ts'
+import { type BatchInput, buildBatch, type RecordInput } from '../../../protocol/records/index.ts'
+import { EndTxnRequest, EndTxnResponse } from '../../../protocol/schema/end-txn.ts'
+import { ProduceRequest, ProduceResponse } from '../../../protocol/schema/produce.ts'
+import { Admin } from '../../admin/admin.ts'
+import { errorCodesIn } from '../../cluster-client/response-errors.ts'
+import type { LocalBrokers } from '../../diagnostics/local-broker.ts'
+import type { Sample } from '../evidence/traffic.ts'
+import { type ExtraRecords, isPoison } from '../planning/plan.ts'
+import type { TrialClock } from '../trial/trial-clock.ts'
+import { poisoned } from './poison.ts'
 
 const TRANSACTIONAL_ID = 'samsa-explore'
 /** With these versions, the broker adds the partition to the transaction (KIP-890). */
@@ -29,16 +29,29 @@ const ID_SUFFIX = '999'
  */
 export class ExtraRecordWriter implements RequestInterceptor {
   #writing: Promise<void> | undefined
+  readonly extra: ExtraRecords
+  readonly sample: Sample
+  private readonly running: () => LocalBrokers
+  private readonly clock: TrialClock
+  private readonly nowMs: () => number
+  /** Whether the consumer would receive a record that is written now. */
+  private readonly isReceiving: () => boolean
 
   constructor(
-    readonly extra: ExtraRecords,
-    readonly sample: Sample,
-    private readonly running: () => LocalBrokers,
-    private readonly clock: TrialClock,
-    private readonly nowMs: () => number,
-    /** Whether the consumer would receive a record that is written now. */
-    private readonly isReceiving: () => boolean,
-  ) {}
+    extra: ExtraRecords,
+    sample: Sample,
+    running: () => LocalBrokers,
+    clock: TrialClock,
+    nowMs: () => number,
+    isReceiving: () => boolean,
+  ) {
+    this.extra = extra
+    this.sample = sample
+    this.running = running
+    this.clock = clock
+    this.nowMs = nowMs
+    this.isReceiving = isReceiving
+  }
 
   /** Precedes the test's records, also if the test has only just created the topic. */
   intercept({ context }: Exchange, proceed: Proceed): HandlerResponse<unknown> {

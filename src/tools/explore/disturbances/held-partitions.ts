@@ -1,10 +1,10 @@
-import type { HandlerResponse } from '../../../network/handler.js'
-import type { Exchange, Proceed } from '../../../network/interceptor.js'
-import type { LocalBrokers } from '../../diagnostics/local-broker.js'
-import type { ControlledFetch } from '../../embedded/faults/fetch-controls.js'
-import type { Traffic } from '../evidence/traffic.js'
-import type { Hold } from '../planning/plan.js'
-import type { TrialClock } from '../trial/trial-clock.js'
+import type { HandlerResponse } from '../../../network/handler.ts'
+import type { Exchange, Proceed } from '../../../network/interceptor.ts'
+import type { LocalBrokers } from '../../diagnostics/local-broker.ts'
+import type { ControlledFetch } from '../../embedded/faults/fetch-controls.ts'
+import type { Traffic } from '../evidence/traffic.ts'
+import type { Hold } from '../planning/plan.ts'
+import type { TrialClock } from '../trial/trial-clock.ts'
 
 /** Maximum duration of a hold, in ms. */
 export const MAX_HOLD_MS = 4000
@@ -17,11 +17,13 @@ type Selector = (topic: string, partition: number) => boolean
 export class HeldPartitions {
   readonly #selectors = new Set<Selector>()
   readonly #fetches = new Set<ControlledFetch>()
+  private readonly traffic: Traffic
+  private readonly clock: TrialClock
 
-  constructor(
-    private readonly traffic: Traffic,
-    private readonly clock: TrialClock,
-  ) {}
+  constructor(traffic: Traffic, clock: TrialClock) {
+    this.traffic = traffic
+    this.clock = clock
+  }
 
   /** Runs a fetch without the held partitions. */
   async during({ context }: Exchange, proceed: Proceed): Promise<HandlerResponse<unknown>> {

@@ -1,18 +1,18 @@
-import { OFFSETS_TOPIC } from '../../../coordinator/group/offsets-topic.js'
-import { TRANSACTION_STATE_TOPIC } from '../../../coordinator/transaction/transaction-config.js'
+import { OFFSETS_TOPIC } from '../../../coordinator/group/offsets-topic.ts'
+import { TRANSACTION_STATE_TOPIC } from '../../../coordinator/transaction/transaction-config.ts'
 import {
   AlterPartitionReassignmentsRequest,
   AlterPartitionReassignmentsResponse,
-} from '../../../protocol/schema/alter-partition-reassignments.js'
+} from '../../../protocol/schema/alter-partition-reassignments.ts'
 import {
   ElectLeadersRequest,
   ElectLeadersResponse,
-} from '../../../protocol/schema/elect-leaders.js'
+} from '../../../protocol/schema/elect-leaders.ts'
 import {
   FindCoordinatorRequest,
   FindCoordinatorResponse,
-} from '../../../protocol/schema/find-coordinator.js'
-import type { EmbeddedCluster } from '../../embedded/embedded-cluster.js'
+} from '../../../protocol/schema/find-coordinator.ts'
+import type { EmbeddedCluster } from '../../embedded/embedded-cluster.ts'
 
 /** The broker of each role. Broker 0 is the bootstrap server: it takes over, and never stops. */
 const NODES = { leader: 1, coordinator: 2 } as const
@@ -25,8 +25,11 @@ type Role = keyof typeof NODES
 /** Moves the partition leaders and the coordinators of a cluster with three brokers. */
 export class Leadership {
   stoppedNode: number | undefined
+  private readonly cluster: EmbeddedCluster
 
-  constructor(private readonly cluster: EmbeddedCluster) {}
+  constructor(cluster: EmbeddedCluster) {
+    this.cluster = cluster
+  }
 
   /** Gives each role its own broker, so that a trial does not depend on random placement. */
   async prepare(): Promise<void> {

@@ -1,12 +1,12 @@
-import type { HandlerResponse, Peer } from '../../../network/handler.js'
-import type { Exchange } from '../../../network/interceptor.js'
-import { ApiKey } from '../../../protocol/api-keys.js'
-import { KafkaError } from '../../../protocol/errors.js'
-import type { InitProducerIdRequest } from '../../../protocol/schema/init-producer-id.js'
-import type { GroupMemberView } from '../../admin/views.js'
-import type { RunningBrokers } from '../../embedded/api/running-broker.js'
-import type { GroupFaults } from '../../embedded/faults/group-faults.js'
-import { messageOf } from '../evidence/traffic.js'
+import type { HandlerResponse, Peer } from '../../../network/handler.ts'
+import type { Exchange } from '../../../network/interceptor.ts'
+import { ApiKey } from '../../../protocol/api-keys.ts'
+import { KafkaError } from '../../../protocol/errors.ts'
+import type { InitProducerIdRequest } from '../../../protocol/schema/init-producer-id.ts'
+import type { GroupMemberView } from '../../admin/views.ts'
+import type { RunningBrokers } from '../../embedded/api/running-broker.ts'
+import type { GroupFaults } from '../../embedded/faults/group-faults.ts'
+import { messageOf } from '../evidence/traffic.ts'
 
 export const HEARTBEATS: ReadonlySet<number> = new Set([
   ApiKey.Heartbeat,
@@ -34,12 +34,14 @@ export class Members {
   readonly #claimedIds = new Set<string>()
   readonly #members = new Map<string, { readonly groupId: string; readonly peer: Peer }>()
   readonly #shortTransactions = new Set<string>()
+  private readonly brokers: Pick<RunningBrokers, 'faults' | 'group'>
+  private readonly faults: GroupFaults
 
   /** @param faults unlike the test API, does not fail for a member that has already left */
-  constructor(
-    private readonly brokers: Pick<RunningBrokers, 'faults' | 'group'>,
-    private readonly faults: GroupFaults,
-  ) {}
+  constructor(brokers: Pick<RunningBrokers, 'faults' | 'group'>, faults: GroupFaults) {
+    this.brokers = brokers
+    this.faults = faults
+  }
 
   static concerns({ context: { apiKey } }: Exchange): boolean {
     return apiKey === ApiKey.JoinGroup || HEARTBEATS.has(apiKey)

@@ -1,9 +1,9 @@
-import { type HandlerResponse, PooledResponse } from '../../../network/handler.js'
-import * as batch from '../../../protocol/records/batch.js'
-import { buildBatch } from '../../../protocol/records/builder.js'
-import { shownRecords } from '../../../protocol/records/record.js'
-import type { FetchResponse } from '../../../protocol/schema/fetch.js'
-import { messageOf, type Traffic } from '../evidence/traffic.js'
+import { type HandlerResponse, PooledResponse } from '../../../network/handler.ts'
+import * as batch from '../../../protocol/records/batch.ts'
+import { buildBatch } from '../../../protocol/records/builder.ts'
+import { shownRecords } from '../../../protocol/records/record.ts'
+import type { FetchResponse } from '../../../protocol/schema/fetch.ts'
+import { messageOf, type Traffic } from '../evidence/traffic.ts'
 
 /**
  * Limits a Fetch response to `count` new records of a topic (empty for all topics), as if the others had

@@ -1,5 +1,5 @@
 // Derives values that cannot be decoded from a valid one.
-import type { PoisonKind } from '../planning/plan.js'
+import type { PoisonKind } from '../planning/plan.ts'
 
 /** The magic byte and the schema id of the schema registry's wire format. */
 const SCHEMA_HEADER_BYTES = 5

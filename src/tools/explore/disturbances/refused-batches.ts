@@ -6,8 +6,8 @@ import {
   magic,
   producerEpoch,
   producerId,
-} from '../../../protocol/records/batch.js'
-import type { ProduceRequest } from '../../../protocol/schema/produce.js'
+} from '../../../protocol/records/batch.ts'
+import type { ProduceRequest } from '../../../protocol/schema/produce.ts'
 
 /** Maximum wait for the retry of a first batch, in ms. */
 const RETRY_MS = 3000
@@ -20,8 +20,11 @@ const RETRY_MS = 3000
 export class RefusedBatches {
   /** The time of the error, by producer and partition. */
   readonly #refusedMs = new Map<string, number>()
+  private readonly nowMs: () => number
 
-  constructor(private readonly nowMs: () => number) {}
+  constructor(nowMs: () => number) {
+    this.nowMs = nowMs
+  }
 
   add(request: ProduceRequest): void {
     for (const { key, isFirst } of batchesIn(request)) {

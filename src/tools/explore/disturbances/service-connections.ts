@@ -1,4 +1,4 @@
-import type { Peer } from '../../../network/handler.js'
+import type { Peer } from '../../../network/handler.ts'
 
 /** The service's connections, which a kill or an outage disconnects. */
 export class ServiceConnections {
@@ -8,8 +8,11 @@ export class ServiceConnections {
   #outageEndMs = 0
   /** The time since which no connection has been open. */
   closedSinceMs: number | undefined
+  private readonly nowMs: () => number
 
-  constructor(private readonly nowMs: () => number) {}
+  constructor(nowMs: () => number) {
+    this.nowMs = nowMs
+  }
 
   add(peer: Peer): void {
     if (this.#open.has(peer)) return

@@ -1,7 +1,7 @@
-import type { Peer } from '../../../network/handler.js'
-import type { Exchange } from '../../../network/interceptor.js'
-import { ApiKey } from '../../../protocol/api-keys.js'
-import type { FindCoordinatorRequest } from '../../../protocol/schema/find-coordinator.js'
+import type { Peer } from '../../../network/handler.ts'
+import type { Exchange } from '../../../network/interceptor.ts'
+import { ApiKey } from '../../../protocol/api-keys.ts'
+import type { FindCoordinatorRequest } from '../../../protocol/schema/find-coordinator.ts'
 
 const GROUP_KEY = 0
 
@@ -17,8 +17,11 @@ export class CommitTimer {
   #startMs: number | undefined
   /** The time of the first request on each connection. */
   readonly #connectedMs = new WeakMap<Peer, number>()
+  private readonly nowMs: () => number
 
-  constructor(private readonly nowMs: () => number) {}
+  constructor(nowMs: () => number) {
+    this.nowMs = nowMs
+  }
 
   /** The time in the trial, in ms. */
   get startMs(): number {

@@ -1,15 +1,15 @@
-import { KafkaError } from '../../../protocol/errors.js'
-import { requireComplete } from '../../admin/inspect/coordinators.js'
-import { committedOffsets } from '../../admin/inspect/groups.js'
-import { transactionListing } from '../../admin/inspect/transactions.js'
+import { KafkaError } from '../../../protocol/errors.ts'
+import { requireComplete } from '../../admin/inspect/coordinators.ts'
+import { committedOffsets } from '../../admin/inspect/groups.ts'
+import { transactionListing } from '../../admin/inspect/transactions.ts'
 import {
   BrokerFailedError,
   type LocalBrokers,
   NotRunningError,
-} from '../../diagnostics/local-broker.js'
-import type { RunningBrokers } from '../../embedded/api/running-broker.js'
-import { type Fields, fieldsOf } from '../comparison/result-matching.js'
-import { hashOf, type Traffic } from './traffic.js'
+} from '../../diagnostics/local-broker.ts'
+import type { RunningBrokers } from '../../embedded/api/running-broker.ts'
+import { type Fields, fieldsOf } from '../comparison/result-matching.ts'
+import { hashOf, type Traffic } from './traffic.ts'
 
 /** Beyond this number of records in all topics, there is no end state. */
 const MAX_RECORDS = 100_000

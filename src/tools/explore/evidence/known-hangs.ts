@@ -1,10 +1,10 @@
-import type { HandlerResponse, Peer } from '../../../network/handler.js'
-import type { Exchange } from '../../../network/interceptor.js'
-import { ApiKey } from '../../../protocol/api-keys.js'
-import { isAtRequest } from '../planning/plan.js'
-import type { TrialClock } from '../trial/trial-clock.js'
-import { isLibrdkafka } from './commit-timer.js'
-import { errorsOf, problemOf } from './traffic.js'
+import type { HandlerResponse, Peer } from '../../../network/handler.ts'
+import type { Exchange } from '../../../network/interceptor.ts'
+import { ApiKey } from '../../../protocol/api-keys.ts'
+import { isAtRequest } from '../planning/plan.ts'
+import type { TrialClock } from '../trial/trial-clock.ts'
+import { isLibrdkafka } from './commit-timer.ts'
+import { errorsOf, problemOf } from './traffic.ts'
 
 const ENDS_WAIT: ReadonlySet<number> = new Set([
   ApiKey.TxnOffsetCommit,
@@ -26,8 +26,11 @@ export class KnownHangs {
   #waitingSinceMs = Infinity
   /** An OffsetFetch request that missed the coordinator, and that no other has followed yet. */
   #failedLookup: { readonly peer: Peer; readonly atMs: number } | undefined
+  private readonly clock: TrialClock
 
-  constructor(private readonly clock: TrialClock) {}
+  constructor(clock: TrialClock) {
+    this.clock = clock
+  }
 
   /** @param response the response that the client receives */
   observe({ context: { apiKey, peer } }: Exchange, response: HandlerResponse<unknown>): void {

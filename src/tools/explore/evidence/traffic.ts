@@ -1,8 +1,8 @@
-import { createHash } from '../../../env/crypto.js'
-import { CLOSE_CONNECTION, type HandlerResponse, PooledResponse } from '../../../network/handler.js'
-import type { Exchange } from '../../../network/interceptor.js'
-import { apiName } from '../../../protocol/api-keys.js'
-import { KafkaError } from '../../../protocol/errors.js'
+import { createHash } from '../../../env/crypto.ts'
+import { CLOSE_CONNECTION, type HandlerResponse, PooledResponse } from '../../../network/handler.ts'
+import type { Exchange } from '../../../network/interceptor.ts'
+import { apiName } from '../../../protocol/api-keys.ts'
+import { KafkaError } from '../../../protocol/errors.ts'
 import {
   batchesOf,
   hasProducerId,
@@ -11,19 +11,19 @@ import {
   type LogRecord,
   producerId,
   recordsOf,
-} from '../../../protocol/records/index.js'
-import type { EndTxnRequest } from '../../../protocol/schema/end-txn.js'
-import type { FetchRequest, FetchResponse } from '../../../protocol/schema/fetch.js'
-import type { ListOffsetsRequest } from '../../../protocol/schema/list-offsets.js'
-import type { MetadataRequest } from '../../../protocol/schema/metadata.js'
-import type { OffsetCommitRequest } from '../../../protocol/schema/offset-commit.js'
-import type { ProduceRequest } from '../../../protocol/schema/produce.js'
-import type { ShareAcknowledgeRequest } from '../../../protocol/schema/share-acknowledge.js'
-import { counted, listed } from '../../../util/format.js'
-import { errorsIn } from '../../cluster-client/response-errors.js'
-import type { TopicNames } from '../../embedded/faults/entities.js'
-import { isSetup, type StepApi } from '../planning/plan.js'
-import { CommitTimer } from './commit-timer.js'
+} from '../../../protocol/records/index.ts'
+import type { EndTxnRequest } from '../../../protocol/schema/end-txn.ts'
+import type { FetchRequest, FetchResponse } from '../../../protocol/schema/fetch.ts'
+import type { ListOffsetsRequest } from '../../../protocol/schema/list-offsets.ts'
+import type { MetadataRequest } from '../../../protocol/schema/metadata.ts'
+import type { OffsetCommitRequest } from '../../../protocol/schema/offset-commit.ts'
+import type { ProduceRequest } from '../../../protocol/schema/produce.ts'
+import type { ShareAcknowledgeRequest } from '../../../protocol/schema/share-acknowledge.ts'
+import { counted, listed } from '../../../util/format.ts'
+import { errorsIn } from '../../cluster-client/response-errors.ts'
+import type { TopicNames } from '../../embedded/faults/entities.ts'
+import { isSetup, type StepApi } from '../planning/plan.ts'
+import { CommitTimer } from './commit-timer.ts'
 
 /** Limits on what one trial retains. Beyond them, requests are still counted and disturbed. */
 const MAX_STEPS = 10_000
@@ -104,11 +104,12 @@ export class Traffic {
   #pendingOffsets: Step['effects'] = []
   readonly #offsets = new Map<string, number>()
   readonly #deliveredEnds = new Map<string, number>()
+  private readonly topicNames: TopicNames
+  private readonly nowMs: () => number
 
-  constructor(
-    private readonly topicNames: TopicNames,
-    private readonly nowMs: () => number,
-  ) {
+  constructor(topicNames: TopicNames, nowMs: () => number) {
+    this.topicNames = topicNames
+    this.nowMs = nowMs
     this.commitTimer = new CommitTimer(nowMs)
   }
 

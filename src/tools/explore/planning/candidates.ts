@@ -1,10 +1,10 @@
 // Chooses and ranks the disturbances that are worth trying after a trial.
 
-import { GRACE_MS } from '../disturbances/deployment.js'
-import { poisonKindsFor } from '../disturbances/poison.js'
-import type { Step } from '../evidence/traffic.js'
-import type { TrialRecord } from '../trial/trial.js'
-import { correctPrediction, predictCommit, predictHiddenCommit } from './commit-prediction.js'
+import { GRACE_MS } from '../disturbances/deployment.ts'
+import { poisonKindsFor } from '../disturbances/poison.ts'
+import type { Step } from '../evidence/traffic.ts'
+import type { TrialRecord } from '../trial/trial.ts'
+import { correctPrediction, predictCommit, predictHiddenCommit } from './commit-prediction.ts'
 import {
   addsInstance,
   type DataApi,
@@ -16,7 +16,7 @@ import {
   type RequestDisturbance,
   type SetupApi,
   type StepApi,
-} from './plan.js'
+} from './plan.ts'
 
 /** A lower rank is tried earlier. */
 export interface Candidate {
@@ -168,11 +168,10 @@ export class Candidates {
   #hasRepeatedMiss = false
   readonly #known = new Set<string>()
   readonly #firstRound = new Set<Candidate>()
+  private readonly capabilities: Capabilities
 
-  constructor(
-    baseline: TrialRecord,
-    private readonly capabilities: Capabilities,
-  ) {
+  constructor(baseline: TrialRecord, capabilities: Capabilities) {
+    this.capabilities = capabilities
     this.#add([...this.#singles(baseline), ...this.#variations(baseline)])
     const atCommit = predictCommit(baseline)
     if (atCommit !== undefined) this.#add([{ plan: [atCommit], rank: AT_COMMIT_RANK }])

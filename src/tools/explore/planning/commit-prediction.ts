@@ -3,9 +3,9 @@ import {
   DELIVERIES,
   DELIVERIES_BESIDE_MANUAL_COMMITS,
   MANUAL_COMMIT_LEAD_MS,
-} from '../disturbances/auto-commit.js'
-import type { TrialRecord } from '../trial/trial.js'
-import type { RequestDisturbance } from './plan.js'
+} from '../disturbances/auto-commit.ts'
+import type { TrialRecord } from '../trial/trial.ts'
+import type { RequestDisturbance } from './plan.ts'
 
 /** Commit periods are usually multiples of this, in ms. With a shorter one, any delivery is just before a commit. */
 const USUAL_STEP_MS = 500

@@ -1,9 +1,9 @@
 // Learns how long the test waits, and recommends timeouts.
 
-import { compareWithRuns } from '../comparison/comparison.js'
-import { delayOf, type TrialRecord } from '../trial/trial.js'
-import { BACKOFF_MS, workMsOf } from '../verdict/assessment.js'
-import { isAtRequest, type Plan } from './plan.js'
+import { compareWithRuns } from '../comparison/comparison.ts'
+import { delayOf, type TrialRecord } from '../trial/trial.ts'
+import { BACKOFF_MS, workMsOf } from '../verdict/assessment.ts'
+import { isAtRequest, type Plan } from './plan.ts'
 
 /** The part of a trial's timeout that is suggested to the test, which should fail with its own message. */
 export const TEST_SHARE = 0.75
@@ -30,11 +30,13 @@ export class Patience {
   #limitMs: number | undefined
   /** The recommended timeouts in ms of the kinds that outlasted the test. */
   readonly #outlasting = new Map<string, number>()
+  private readonly baseline: TrialRecord
+  private readonly hasService: boolean
 
-  constructor(
-    private readonly baseline: TrialRecord,
-    private readonly hasService: boolean,
-  ) {}
+  constructor(baseline: TrialRecord, hasService: boolean) {
+    this.baseline = baseline
+    this.hasService = hasService
+  }
 
   /** Records a trial that outlasted the test. */
   learn(trial: TrialRecord): void {

@@ -1,6 +1,6 @@
 // The disturbances of one trial, their replay ids and their descriptions.
-import type { ErrorName } from '../../../protocol/errors.js'
-import { counted, formatDuration } from '../../../util/format.js'
+import type { ErrorName } from '../../../protocol/errors.ts'
+import { counted, formatDuration } from '../../../util/format.ts'
 
 const COMMITS = ['OffsetCommit', 'TxnOffsetCommit', 'ShareAcknowledge'] as const
 const WRITES = ['Produce', 'EndTxn', ...COMMITS] as const

@@ -1,9 +1,9 @@
 // Watches the service after its test has failed, to learn whether it was only late.
-import { type Comparison, compare, compareWithRuns } from '../comparison/comparison.js'
-import type { EndState } from '../evidence/end-state.js'
-import type { Observation, Probe } from './probe.js'
-import type { ServiceStop } from './supervisor.js'
-import type { TrialClock } from './trial-clock.js'
+import { type Comparison, compare, compareWithRuns } from '../comparison/comparison.ts'
+import type { EndState } from '../evidence/end-state.ts'
+import type { Observation, Probe } from './probe.ts'
+import type { ServiceStop } from './supervisor.ts'
+import type { TrialClock } from './trial-clock.ts'
 
 /** Time without progress after which a service is stuck, in ms. Request timeouts and backoffs of 30 s are common. */
 export const STUCK_MS = 35_000
@@ -122,13 +122,16 @@ class ProgressTracker {
   #current: Summary
   #changedMs: number
   #notJoiningMs: number
+  private readonly probe: Probe
+  private readonly clock: TrialClock
+  private readonly stops: readonly ServiceStop[]
+  private readonly atTestEnd: Summary
 
-  constructor(
-    private readonly probe: Probe,
-    private readonly clock: TrialClock,
-    private readonly stops: readonly ServiceStop[],
-    private readonly atTestEnd: Summary,
-  ) {
+  constructor(probe: Probe, clock: TrialClock, stops: readonly ServiceStop[], atTestEnd: Summary) {
+    this.probe = probe
+    this.clock = clock
+    this.stops = stops
+    this.atTestEnd = atTestEnd
     this.#startMs = clock.nowMs()
     // A restart takes about as long as the first start.
     this.#restartMs = stops.length > 0 ? (probe.traffic.steps[0]?.atMs ?? 0) : 0

@@ -1,12 +1,12 @@
 // Brokers that the test starts itself. Each reads the plan from a file, applies it once, and writes
 // its observation to another file, which outlives its process.
-import { namedPathType, readNamedFile, writePrivateFile } from '../../../env/disk/host-files.js'
-import { NodeDisk } from '../../../env/disk/node-disk.js'
-import { randomUuid, systemRandom } from '../../../env/random.js'
-import { systemClock } from '../../../env/time/clock.js'
-import type { Plan } from '../planning/plan.js'
-import { type Observation, Probe, type ProbedBrokers } from './probe.js'
-import { TrialClock } from './trial-clock.js'
+import { namedPathType, readNamedFile, writePrivateFile } from '../../../env/disk/host-files.ts'
+import { NodeDisk } from '../../../env/disk/node-disk.ts'
+import { randomUuid, systemRandom } from '../../../env/random.ts'
+import { systemClock } from '../../../env/time/clock.ts'
+import type { Plan } from '../planning/plan.ts'
+import { type Observation, Probe, type ProbedBrokers } from './probe.ts'
+import { TrialClock } from './trial-clock.ts'
 
 const PLAN_FILE = 'plan'
 const OBSERVATION_SUFFIX = '.observed'

@@ -1,18 +1,18 @@
-import type { ClientWarning } from '../../diagnostics/diagnosis/checks/warnings/client-warning.js'
-import { clientWarnings } from '../../diagnostics/diagnosis/checks/warnings/client-warnings.js'
-import { type Evidence, historyEvidence } from '../../diagnostics/diagnosis/evidence/evidence.js'
-import { INTER_BROKER_LISTENER } from '../../embedded/cluster/cluster-settings.js'
-import type { EmbeddedKafka, TestParts } from '../../embedded/embedded-kafka.js'
-import { GroupFaults } from '../../embedded/faults/group-faults.js'
-import type { DisturbanceContext } from '../disturbances/disturbance.js'
-import { Disturber } from '../disturbances/disturber.js'
-import { HeldPartitions } from '../disturbances/held-partitions.js'
-import { Members } from '../disturbances/members.js'
-import { type EndState, readEndState } from '../evidence/end-state.js'
-import { KnownHangs } from '../evidence/known-hangs.js'
-import { type Step, Traffic } from '../evidence/traffic.js'
-import { isAtRequest, type Plan, type StepApi } from '../planning/plan.js'
-import type { TimedEvent } from './trial-clock.js'
+import type { ClientWarning } from '../../diagnostics/diagnosis/checks/warnings/client-warning.ts'
+import { clientWarnings } from '../../diagnostics/diagnosis/checks/warnings/client-warnings.ts'
+import { type Evidence, historyEvidence } from '../../diagnostics/diagnosis/evidence/evidence.ts'
+import { INTER_BROKER_LISTENER } from '../../embedded/cluster/cluster-settings.ts'
+import type { EmbeddedKafka, TestParts } from '../../embedded/embedded-kafka.ts'
+import { GroupFaults } from '../../embedded/faults/group-faults.ts'
+import type { DisturbanceContext } from '../disturbances/disturbance.ts'
+import { Disturber } from '../disturbances/disturber.ts'
+import { HeldPartitions } from '../disturbances/held-partitions.ts'
+import { Members } from '../disturbances/members.ts'
+import { type EndState, readEndState } from '../evidence/end-state.ts'
+import { KnownHangs } from '../evidence/known-hangs.ts'
+import { type Step, Traffic } from '../evidence/traffic.ts'
+import { isAtRequest, type Plan, type StepApi } from '../planning/plan.ts'
+import type { TimedEvent } from './trial-clock.ts'
 
 /** The service has its own listener, because its client ids may be the same as the test's. */
 export const SERVICE_LISTENER = 'SERVICE'
@@ -95,11 +95,12 @@ export class Probe {
   /** Set when the disturbed test has ended. */
   #finalObservation: Observation | undefined
   #interim: InterimState | undefined
+  private readonly brokers: ProbedBrokers
+  private readonly options: ProbeOptions
 
-  constructor(
-    private readonly brokers: ProbedBrokers,
-    private readonly options: ProbeOptions,
-  ) {
+  constructor(brokers: ProbedBrokers, options: ProbeOptions) {
+    this.brokers = brokers
+    this.options = options
     const { plan, clock, onTestEnd } = options
     const { instruments } = brokers.parts
     this.traffic = new Traffic(this.#topicName, clock.nowMs)

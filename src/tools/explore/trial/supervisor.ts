@@ -1,5 +1,5 @@
-import type { ProcessTree } from '../../../env/process/process-tree.js'
-import type { TrialClock } from './trial-clock.js'
+import type { ProcessTree } from '../../../env/process/process-tree.ts'
+import type { TrialClock } from './trial-clock.ts'
 
 /** Delay before a restart, in ms. It doubles while the service keeps exiting by itself. */
 const FIRST_BACKOFF_MS = 50
@@ -24,11 +24,13 @@ export class Supervisor {
   #second: ProcessTree | undefined
   /** The instances that were signalled, and the end of their grace periods. */
   readonly #stopping = new Map<ProcessTree, Promise<unknown>>()
+  private readonly launch: () => ProcessTree
+  private readonly clock: TrialClock
 
-  constructor(
-    private readonly launch: () => ProcessTree,
-    private readonly clock: TrialClock,
-  ) {}
+  constructor(launch: () => ProcessTree, clock: TrialClock) {
+    this.launch = launch
+    this.clock = clock
+  }
 
   /**
    * Resolves when the trial has ended and the service is dead.

@@ -1,5 +1,5 @@
-import { systemClock, type Timer } from '../../../env/time/clock.js'
-import { type Disturbance, describe } from '../planning/plan.js'
+import { systemClock, type Timer } from '../../../env/time/clock.ts'
+import { type Disturbance, describe } from '../planning/plan.ts'
 
 const MAX_EVENTS = 1000
 const POLL_MS = 50

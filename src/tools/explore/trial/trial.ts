@@ -1,22 +1,22 @@
-import { withTemporaryDirectory } from '../../../env/disk/temporary-directory.js'
+import { withTemporaryDirectory } from '../../../env/disk/temporary-directory.ts'
 import {
   type Command,
   type ProcessTree,
   startProcessTree,
-} from '../../../env/process/process-tree.js'
-import { systemClock } from '../../../env/time/clock.js'
-import type { ConsoleLoader } from '../../embedded/control/context.js'
-import { EmbeddedCluster } from '../../embedded/embedded-cluster.js'
-import type { Seed } from '../../embedded/seed/seed.js'
-import { compareWithRuns } from '../comparison/comparison.js'
-import { GRACE_MS } from '../disturbances/deployment.js'
-import { HEARTBEAT_WAIT_MS } from '../disturbances/disturbance-handlers.js'
-import { ExtraRecordWriter } from '../disturbances/extra-records.js'
-import { MAX_HOLD_MS } from '../disturbances/held-partitions.js'
-import { Leadership } from '../disturbances/leadership.js'
-import { poisonKindsFor } from '../disturbances/poison.js'
-import type { Traffic } from '../evidence/traffic.js'
-import type { ExploreOptions } from '../exploration.js'
+} from '../../../env/process/process-tree.ts'
+import { systemClock } from '../../../env/time/clock.ts'
+import type { ConsoleLoader } from '../../embedded/control/context.ts'
+import { EmbeddedCluster } from '../../embedded/embedded-cluster.ts'
+import type { Seed } from '../../embedded/seed/seed.ts'
+import { compareWithRuns } from '../comparison/comparison.ts'
+import { GRACE_MS } from '../disturbances/deployment.ts'
+import { HEARTBEAT_WAIT_MS } from '../disturbances/disturbance-handlers.ts'
+import { ExtraRecordWriter } from '../disturbances/extra-records.ts'
+import { MAX_HOLD_MS } from '../disturbances/held-partitions.ts'
+import { Leadership } from '../disturbances/leadership.ts'
+import { poisonKindsFor } from '../disturbances/poison.ts'
+import type { Traffic } from '../evidence/traffic.ts'
+import type { ExploreOptions } from '../exploration.ts'
 import {
   type Disturbance,
   type ExtraRecords,
@@ -26,15 +26,15 @@ import {
   needsCluster,
   needsSignals,
   type Plan,
-} from '../planning/plan.js'
-import { type Aftermath, watchAftermath } from './aftermath.js'
-import { mergeObservations, publishPlan, readObservations } from './attached-brokers.js'
-import { TRIAL_VARIABLE } from './join.js'
-import { type Observation, Probe, type ProbedBrokers } from './probe.js'
-import { describeExit, type ServiceStop, Supervisor } from './supervisor.js'
-import { testVariables } from './test-variables.js'
-import { PARTITION_FACTOR, startBrokers } from './trial-brokers.js'
-import { TrialClock } from './trial-clock.js'
+} from '../planning/plan.ts'
+import { type Aftermath, watchAftermath } from './aftermath.ts'
+import { mergeObservations, publishPlan, readObservations } from './attached-brokers.ts'
+import { TRIAL_VARIABLE } from './join.ts'
+import { type Observation, Probe, type ProbedBrokers } from './probe.ts'
+import { describeExit, type ServiceStop, Supervisor } from './supervisor.ts'
+import { testVariables } from './test-variables.ts'
+import { PARTITION_FACTOR, startBrokers } from './trial-brokers.ts'
+import { TrialClock } from './trial-clock.ts'
 
 /** Number of characters retained from the end of each command's output. */
 const MAX_OUTPUT_LENGTH = 16_384
@@ -129,13 +129,21 @@ class Trial {
   readonly #leadership: Leadership | undefined
   /** The ports of the test and the service. */
   readonly #ports: readonly number[]
+  private readonly setup: TrialSetup
+  private readonly options: TrialOptions
+  private readonly broker: ProbedBrokers
+  private readonly directories: { readonly run: string; readonly exchange: string }
 
   constructor(
-    private readonly setup: TrialSetup,
-    private readonly options: TrialOptions,
-    private readonly broker: ProbedBrokers,
-    private readonly directories: { readonly run: string; readonly exchange: string },
+    setup: TrialSetup,
+    options: TrialOptions,
+    broker: ProbedBrokers,
+    directories: { readonly run: string; readonly exchange: string },
   ) {
+    this.setup = setup
+    this.options = options
+    this.broker = broker
+    this.directories = directories
     const { plan } = options
     const [baseline] = options.undisturbed
     const { run } = setup

@@ -1,9 +1,9 @@
 // Decides what a failed trial shows, and whether anything but a bug explains it.
-import { type Comparison, compareWithRuns } from '../comparison/comparison.js'
-import { mayDecode } from '../disturbances/poison.js'
-import type { ExploreDoubt, ExploreSymptom } from '../exploration.js'
-import { addsInstance, isAtRequest, isPoison, isSetup } from '../planning/plan.js'
-import type { TrialRecord } from '../trial/trial.js'
+import { type Comparison, compareWithRuns } from '../comparison/comparison.ts'
+import { mayDecode } from '../disturbances/poison.ts'
+import type { ExploreDoubt, ExploreSymptom } from '../exploration.ts'
+import { addsInstance, isAtRequest, isPoison, isSetup } from '../planning/plan.ts'
+import type { TrialRecord } from '../trial/trial.ts'
 
 /** Progress within this time before the end of a failed test may have come too late for it, in ms. */
 export const LATE_MS = 200

@@ -1,9 +1,9 @@
 // Selects the likely cause of a failed trial.
-import type { ClientWarning } from '../../diagnostics/diagnosis/checks/warnings/client-warning.js'
-import type { ClientBehaviour } from '../evidence/traffic.js'
-import type { ExploreSymptom } from '../exploration.js'
-import { type Disturbance, isPoison, stopsService } from '../planning/plan.js'
-import type { Assessment } from './assessment.js'
+import type { ClientWarning } from '../../diagnostics/diagnosis/checks/warnings/client-warning.ts'
+import type { ClientBehaviour } from '../evidence/traffic.ts'
+import type { ExploreSymptom } from '../exploration.ts'
+import { type Disturbance, isPoison, stopsService } from '../planning/plan.ts'
+import type { Assessment } from './assessment.ts'
 
 const COMMIT_ADVICE =
   'Commit only finished work. With librdkafka, set enable.auto.commit=false if the service commits by itself; otherwise set enable.auto.offset.store=false and store each offset after its work.'

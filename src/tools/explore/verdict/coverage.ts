@@ -1,10 +1,10 @@
 // Separates failed trials that may hide a bug from those that are only gaps in coverage.
 
-import type { ExploreDoubt, ExploreGap } from '../exploration.js'
-import { hasAssumedHiddenCommit } from '../planning/commit-prediction.js'
-import { roundUp, TEST_SHARE } from '../planning/patience.js'
-import type { TrialRecord } from '../trial/trial.js'
-import { type Assessment, BACKOFF_MS, JITTER, TEARDOWN_MS, workMsOf } from './assessment.js'
+import type { ExploreDoubt, ExploreGap } from '../exploration.ts'
+import { hasAssumedHiddenCommit } from '../planning/commit-prediction.ts'
+import { roundUp, TEST_SHARE } from '../planning/patience.ts'
+import type { TrialRecord } from '../trial/trial.ts'
+import { type Assessment, BACKOFF_MS, JITTER, TEARDOWN_MS, workMsOf } from './assessment.ts'
 
 /** A failed trial that is not reported as a bug. */
 export interface Dismissal extends Assessment {

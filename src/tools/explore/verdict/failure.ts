@@ -1,12 +1,12 @@
 // Explains a failed trial.
-import { counted, formatDuration, listed } from '../../../util/format.js'
-import type { Step } from '../evidence/traffic.js'
-import type { ExploreFailure } from '../exploration.js'
-import { describePlan, planId } from '../planning/plan.js'
-import type { TrialRecord } from '../trial/trial.js'
-import type { TimedEvent } from '../trial/trial-clock.js'
-import type { Assessment } from './assessment.js'
-import { causeOf } from './causes.js'
+import { counted, formatDuration, listed } from '../../../util/format.ts'
+import type { Step } from '../evidence/traffic.ts'
+import type { ExploreFailure } from '../exploration.ts'
+import { describePlan, planId } from '../planning/plan.ts'
+import type { TrialRecord } from '../trial/trial.ts'
+import type { TimedEvent } from '../trial/trial-clock.ts'
+import type { Assessment } from './assessment.ts'
+import { causeOf } from './causes.ts'
 
 /** Number of timeline events before and after each disturbance, and at the end. */
 const EVENTS_BEFORE = 3

@@ -1,8 +1,8 @@
 // Formats an exploration for people.
 
-import { counted, formatDuration } from '../../../util/format.js'
-import { describeWarning } from '../../diagnostics/diagnosis/checks/warnings/client-warning.js'
-import type { Exploration, ExploreCaveat, ExploreFailure, ExploreTrial } from '../exploration.js'
+import { counted, formatDuration } from '../../../util/format.ts'
+import { describeWarning } from '../../diagnostics/diagnosis/checks/warnings/client-warning.ts'
+import type { Exploration, ExploreCaveat, ExploreFailure, ExploreTrial } from '../exploration.ts'
 
 const OUTPUT_LINES = 40
 const MAX_LINE_LENGTH = 240

@@ -1,4 +1,4 @@
-import { bucketsOfGrownMap, inHashOrder, javaHashCode } from '../../../protocol/java/hash.js'
+import { bucketsOfGrownMap, inHashOrder, javaHashCode } from '../../../protocol/java/hash.ts'
 
 /** Partition names, such as `topic-3`. */
 export type Partitions = readonly string[]

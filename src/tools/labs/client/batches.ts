@@ -1,7 +1,7 @@
-import type { Random } from '../../../env/random.js'
-import type { RecordInput } from '../../../protocol/records/index.js'
-import { partitionForKey } from '../../cluster-client/partitioner.js'
-import { OpenBatch } from './open-batch.js'
+import type { Random } from '../../../env/random.ts'
+import type { RecordInput } from '../../../protocol/records/index.ts'
+import { partitionForKey } from '../../cluster-client/partitioner.ts'
+import { OpenBatch } from './open-batch.ts'
 
 /** The Java producer's default `batch.size`. */
 export const DEFAULT_BATCH_SIZE = 16_384
@@ -17,8 +17,10 @@ export interface BatchesOptions {
 export class Batches {
   readonly #queues = new Map<number, OpenBatch[]>()
   readonly #sticky: StickyPartition
+  private readonly options: BatchesOptions
 
-  constructor(private readonly options: BatchesOptions) {
+  constructor(options: BatchesOptions) {
+    this.options = options
     this.#sticky = new StickyPartition(options)
   }
 
@@ -72,8 +74,10 @@ export class Batches {
 class StickyPartition {
   #current: number
   #bytes = 0
+  private readonly options: BatchesOptions
 
-  constructor(private readonly options: BatchesOptions) {
+  constructor(options: BatchesOptions) {
+    this.options = options
     this.#current = this.#choose()
   }
 

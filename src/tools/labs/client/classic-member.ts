@@ -1,11 +1,11 @@
-import type { RequestClient } from '../../../client/node-client.js'
-import type { JoinGroupResponse } from '../../../protocol/schema/join-group.js'
-import { SyncGroupRequest } from '../../../protocol/schema/sync-group.js'
-import { ClassicMembership } from '../../cluster-client/classic-membership.js'
-import type { Offsets } from '../../cluster-client/list-offsets.js'
-import { type Assign, cooperativeSticky, range, roundRobin, sticky } from './assignors.js'
-import { type Member, MemberAssignment, type MemberOptions, toCommits } from './member.js'
-import { assignedIn, encodeAssignment, encodeSubscription, ownedIn } from './subscription.js'
+import type { RequestClient } from '../../../client/node-client.ts'
+import type { JoinGroupResponse } from '../../../protocol/schema/join-group.ts'
+import { SyncGroupRequest } from '../../../protocol/schema/sync-group.ts'
+import { ClassicMembership } from '../../cluster-client/classic-membership.ts'
+import type { Offsets } from '../../cluster-client/list-offsets.ts'
+import { type Assign, cooperativeSticky, range, roundRobin, sticky } from './assignors.ts'
+import { type Member, MemberAssignment, type MemberOptions, toCommits } from './member.ts'
+import { assignedIn, encodeAssignment, encodeSubscription, ownedIn } from './subscription.ts'
 
 const SETTINGS = {
   groupInstanceId: null,
@@ -39,8 +39,10 @@ export class ClassicMember implements Member {
   readonly #membership: ClassicMembership
   #generation: number | undefined
   #isStopped = false
+  private readonly options: ClassicMemberOptions
 
-  constructor(private readonly options: ClassicMemberOptions) {
+  constructor(options: ClassicMemberOptions) {
+    this.options = options
     this.#assigned = new MemberAssignment(options.name, options.history)
     this.#isEager = options.assignor !== 'cooperative-sticky'
     this.#membership = new ClassicMembership(

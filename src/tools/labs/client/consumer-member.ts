@@ -1,13 +1,13 @@
-import { randomUuid } from '../../../env/random.js'
-import { ErrorCode, KafkaError } from '../../../protocol/errors.js'
+import { randomUuid } from '../../../env/random.ts'
+import { ErrorCode, KafkaError } from '../../../protocol/errors.ts'
 import {
   ConsumerGroupHeartbeatRequest,
   ConsumerGroupHeartbeatResponse,
-} from '../../../protocol/schema/consumer-group-heartbeat.js'
-import { commitOffsets } from '../../cluster-client/group-offsets.js'
-import type { Offsets } from '../../cluster-client/list-offsets.js'
-import { type Partitions, split } from './assignors.js'
-import { type Member, MemberAssignment, type MemberOptions, toCommits } from './member.js'
+} from '../../../protocol/schema/consumer-group-heartbeat.ts'
+import { commitOffsets } from '../../cluster-client/group-offsets.ts'
+import type { Offsets } from '../../cluster-client/list-offsets.ts'
+import { type Partitions, split } from './assignors.ts'
+import { type Member, MemberAssignment, type MemberOptions, toCommits } from './member.ts'
 
 const HEARTBEAT_VERSION = 1
 const JOINING = 0
@@ -24,8 +24,10 @@ export class ConsumerMember implements Member {
   readonly #memberId: string
   #epoch = JOINING
   #isStopped = false
+  private readonly options: MemberOptions
 
-  constructor(private readonly options: MemberOptions) {
+  constructor(options: MemberOptions) {
+    this.options = options
     this.#memberId = randomUuid(options.random)
     this.#assigned = new MemberAssignment(options.name, options.history)
     this.heartbeatLoop = this.#run()

@@ -1,21 +1,24 @@
-import { fetchOffsets } from '../../cluster-client/group-offsets.js'
-import type { Stage } from '../stage.js'
-import { split } from './assignors.js'
-import type { Group } from './group.js'
-import { PartitionConsumer } from './partition-consumer.js'
+import { fetchOffsets } from '../../cluster-client/group-offsets.ts'
+import type { Stage } from '../stage.ts'
+import { split } from './assignors.ts'
+import type { Group } from './group.ts'
+import { PartitionConsumer } from './partition-consumer.ts'
 
 /** Consumes a group member's partitions from the committed offsets, with `auto.offset.reset=earliest`. */
 export class GroupConsumer {
   readonly #partitions = new Map<string, PartitionConsumer>()
   #committedMs: number
+  private readonly stage: Stage
+  private readonly group: Group
+  private readonly name: string
+  private readonly autoCommitMs
 
   /** @param autoCommitMs `auto.commit.interval.ms`, on the cluster's logical clock (default: never) */
-  constructor(
-    private readonly stage: Stage,
-    private readonly group: Group,
-    private readonly name: string,
-    private readonly autoCommitMs = Number.POSITIVE_INFINITY,
-  ) {
+  constructor(stage: Stage, group: Group, name: string, autoCommitMs = Number.POSITIVE_INFINITY) {
+    this.stage = stage
+    this.group = group
+    this.name = name
+    this.autoCommitMs = autoCommitMs
     this.#committedMs = stage.cluster.clock.now()
   }
 

@@ -1,9 +1,9 @@
-import { type Finding, rows } from '../finding.js'
-import type { Stage } from '../stage.js'
-import { ClassicMember, type ClassicMemberOptions } from './classic-member.js'
-import { ConsumerMember } from './consumer-member.js'
-import type { AssignmentChange, Member } from './member.js'
-import { MemberPacer } from './member-pacer.js'
+import { type Finding, rows } from '../finding.ts'
+import type { Stage } from '../stage.ts'
+import { ClassicMember, type ClassicMemberOptions } from './classic-member.ts'
+import { ConsumerMember } from './consumer-member.ts'
+import type { AssignmentChange, Member } from './member.ts'
+import { MemberPacer } from './member-pacer.ts'
 
 /** The step of {@link Group.elapse}: a third of the session timeout. */
 const ELAPSE_MS = 15_000
@@ -22,11 +22,12 @@ export class Group {
   readonly #members: Member[] = []
   readonly #pacer: MemberPacer
   #failure: Error | undefined
+  private readonly stage: Stage
+  private readonly options: GroupOptions
 
-  constructor(
-    private readonly stage: Stage,
-    private readonly options: GroupOptions,
-  ) {
+  constructor(stage: Stage, options: GroupOptions) {
+    this.stage = stage
+    this.options = options
     this.#pacer = new MemberPacer(stage.clock)
     stage.onClose(() => {
       for (const member of this.#members) void member.stop()

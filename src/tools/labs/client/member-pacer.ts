@@ -1,4 +1,4 @@
-import type { Clock } from '../../../env/time/clock.js'
+import type { Clock } from '../../../env/time/clock.ts'
 
 /** The Java consumer's default `heartbeat.interval.ms`. */
 const HEARTBEAT_MS = 3000
@@ -7,8 +7,11 @@ const HEARTBEAT_MS = 3000
 export class MemberPacer {
   readonly #idle = new Set<() => void>()
   #held: (() => void)[] | undefined
+  private readonly clock: Clock
 
-  constructor(private readonly clock: Clock) {}
+  constructor(clock: Clock) {
+    this.clock = clock
+  }
 
   /** The number of members that are idle or held. */
   get waiting(): number {

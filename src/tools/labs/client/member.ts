@@ -1,9 +1,9 @@
-import type { Random } from '../../../env/random.js'
-import type { ClusterClient } from '../../cluster-client/cluster-client.js'
-import type { OffsetCommit } from '../../cluster-client/group-offsets.js'
-import type { Offsets } from '../../cluster-client/list-offsets.js'
-import { type Partitions, split } from './assignors.js'
-import type { MemberPacer } from './member-pacer.js'
+import type { Random } from '../../../env/random.ts'
+import type { ClusterClient } from '../../cluster-client/cluster-client.ts'
+import type { OffsetCommit } from '../../cluster-client/group-offsets.ts'
+import type { Offsets } from '../../cluster-client/list-offsets.ts'
+import { type Partitions, split } from './assignors.ts'
+import type { MemberPacer } from './member-pacer.ts'
 
 /** A consumer group member, for either rebalance protocol. */
 export interface Member {
@@ -41,12 +41,14 @@ export interface AssignmentChange {
 /** A member's current assignment. Records every change in the group's history. */
 export class MemberAssignment {
   #partitions: Partitions = []
+  readonly member: string
+  private readonly history: AssignmentChange[]
 
   /** @param history shared by the whole group, in chronological order */
-  constructor(
-    readonly member: string,
-    private readonly history: AssignmentChange[],
-  ) {}
+  constructor(member: string, history: AssignmentChange[]) {
+    this.member = member
+    this.history = history
+  }
 
   get partitions(): Partitions {
     return this.#partitions

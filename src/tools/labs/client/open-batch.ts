@@ -1,5 +1,5 @@
-import { HEADER_SIZE, type RecordInput } from '../../../protocol/records/index.js'
-import { sizeOfVarint } from '../../../protocol/records/varint.js'
+import { HEADER_SIZE, type RecordInput } from '../../../protocol/records/index.ts'
+import { sizeOfVarint } from '../../../protocol/records/varint.ts'
 
 /** Maximum size of a record in bytes, excluding its key, value and headers. */
 const MAX_RECORD_OVERHEAD = 21
@@ -10,12 +10,11 @@ export class OpenBatch {
   #bytes = HEADER_SIZE
   #maxBytes: number
   #isClosed = false
+  readonly partition: number
 
   /** @param batchSize `batch.size`; the first record always fits, whatever its size */
-  constructor(
-    readonly partition: number,
-    batchSize: number,
-  ) {
+  constructor(partition: number, batchSize: number) {
+    this.partition = partition
     this.#maxBytes = batchSize
   }
 

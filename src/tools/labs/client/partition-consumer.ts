@@ -1,7 +1,7 @@
-import { ErrorCode, KafkaError } from '../../../protocol/errors.js'
-import { batchesOf, lastOffset, recordsOf } from '../../../protocol/records/index.js'
-import { FetchRequest, FetchResponse } from '../../../protocol/schema/fetch.js'
-import type { ClusterClient } from '../../cluster-client/cluster-client.js'
+import { ErrorCode, KafkaError } from '../../../protocol/errors.ts'
+import { batchesOf, lastOffset, recordsOf } from '../../../protocol/records/index.ts'
+import { FetchRequest, FetchResponse } from '../../../protocol/schema/fetch.ts'
+import type { ClusterClient } from '../../cluster-client/cluster-client.ts'
 
 /** The last version that uses topic names. */
 const FETCH_VERSION = 12
@@ -25,12 +25,15 @@ export class PartitionConsumer {
   /** The next offset to read. */
   position = 0
   #preferred = NONE
+  private readonly brokers: ClusterClient
+  private readonly topic: string
+  private readonly options: FetchOptions
 
-  constructor(
-    private readonly brokers: ClusterClient,
-    private readonly topic: string,
-    private readonly options: FetchOptions = {},
-  ) {}
+  constructor(brokers: ClusterClient, topic: string, options: FetchOptions = {}) {
+    this.brokers = brokers
+    this.topic = topic
+    this.options = options
+  }
 
   /** Returns the values of new records, or none if the fetch wait expires. */
   async poll(): Promise<readonly string[]> {

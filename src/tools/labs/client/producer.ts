@@ -1,18 +1,18 @@
-import { ErrorCode, errorName, KafkaError } from '../../../protocol/errors.js'
-import { buildBatch, type CompressionType } from '../../../protocol/records/index.js'
-import { ProduceRequest } from '../../../protocol/schema/produce.js'
-import { groupBy } from '../../../util/group-by.js'
-import type { ClusterClient } from '../../cluster-client/cluster-client.js'
-import { requireKnown, type TopicMetadata } from '../../cluster-client/metadata.js'
+import { ErrorCode, errorName, KafkaError } from '../../../protocol/errors.ts'
+import { buildBatch, type CompressionType } from '../../../protocol/records/index.ts'
+import { ProduceRequest } from '../../../protocol/schema/produce.ts'
+import { groupBy } from '../../../util/group-by.ts'
+import type { ClusterClient } from '../../cluster-client/cluster-client.ts'
+import { requireKnown, type TopicMetadata } from '../../cluster-client/metadata.ts'
 import {
   PRODUCE_VERSION,
   type ProduceOptions,
   produceRequest,
   sendBatches,
-} from '../../cluster-client/produce.js'
-import type { Identify } from '../../record-io/write/topic-writer.js'
-import { Batches, type BatchesOptions, DEFAULT_BATCH_SIZE } from './batches.js'
-import type { OpenBatch } from './open-batch.js'
+} from '../../cluster-client/produce.ts'
+import type { Identify } from '../../record-io/write/topic-writer.ts'
+import { Batches, type BatchesOptions, DEFAULT_BATCH_SIZE } from './batches.ts'
+import type { OpenBatch } from './open-batch.ts'
 
 /** `acks=0`: the broker sends no response. */
 export const NONE = 0
@@ -47,12 +47,12 @@ export class Producer {
   readonly #batches: Batches
   /** Leader ids by partition; undefined when the metadata needs a refresh. */
   #leaders: ReadonlyMap<number, number> | undefined
+  private readonly brokers: ClusterClient
+  private readonly options: ProducerOptions
 
-  private constructor(
-    private readonly brokers: ClusterClient,
-    topic: TopicMetadata,
-    private readonly options: ProducerOptions,
-  ) {
+  private constructor(brokers: ClusterClient, topic: TopicMetadata, options: ProducerOptions) {
+    this.brokers = brokers
+    this.options = options
     const partitionCount = topic.partitions.length
     this.#leaders = leadersOf(topic)
     const { batchSize = DEFAULT_BATCH_SIZE, random } = options

@@ -5,18 +5,18 @@ import {
   encodeToBuffer,
   int32,
   string,
-} from '../../../protocol/codec/index.js'
+} from '../../../protocol/codec/index.ts'
 import {
   decodeAssignment,
   decodeSubscription,
   encodeVersioned,
-} from '../../../protocol/consumer-protocol.js'
+} from '../../../protocol/consumer-protocol.ts'
 import {
   ConsumerProtocolAssignment,
   ConsumerProtocolSubscription,
-} from '../../../protocol/schema/consumer-protocol.js'
-import { groupBy } from '../../../util/group-by.js'
-import { type Partitions, split } from './assignors.js'
+} from '../../../protocol/schema/consumer-protocol.ts'
+import { groupBy } from '../../../util/group-by.ts'
+import { type Partitions, split } from './assignors.ts'
 
 /**
  * `StickyAssignor` carries the previous assignment in user data, because eager members own nothing when they

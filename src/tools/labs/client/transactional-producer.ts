@@ -1,12 +1,12 @@
-import { requireNone } from '../../../protocol/errors.js'
-import { EndTxnRequest, EndTxnResponse } from '../../../protocol/schema/end-txn.js'
+import { requireNone } from '../../../protocol/errors.ts'
+import { EndTxnRequest, EndTxnResponse } from '../../../protocol/schema/end-txn.ts'
 import {
   TxnOffsetCommitRequest,
   TxnOffsetCommitResponse,
-} from '../../../protocol/schema/txn-offset-commit.js'
-import { Admin } from '../../admin/admin.js'
-import type { ClusterClient } from '../../cluster-client/cluster-client.js'
-import type { BatchIdentity } from '../../record-io/write/topic-writer.js'
+} from '../../../protocol/schema/txn-offset-commit.ts'
+import { Admin } from '../../admin/admin.ts'
+import type { ClusterClient } from '../../cluster-client/cluster-client.ts'
+import type { BatchIdentity } from '../../record-io/write/topic-writer.ts'
 
 const TXN_OFFSET_COMMIT_VERSION = 5
 const END_TXN_VERSION = 5
@@ -17,12 +17,19 @@ const END_TXN_VERSION = 5
  */
 export class TransactionalProducer {
   readonly #sequences = new Map<string, number>()
+  private readonly brokers: ClusterClient
+  readonly transactionalId: string
+  private identity: { readonly producerId: number; readonly producerEpoch: number }
 
   private constructor(
-    private readonly brokers: ClusterClient,
-    readonly transactionalId: string,
-    private identity: { readonly producerId: number; readonly producerEpoch: number },
-  ) {}
+    brokers: ClusterClient,
+    transactionalId: string,
+    identity: { readonly producerId: number; readonly producerEpoch: number },
+  ) {
+    this.brokers = brokers
+    this.transactionalId = transactionalId
+    this.identity = identity
+  }
 
   /** Fences any earlier producer with this transactional id and aborts its open transaction. */
   static async create(

@@ -1,9 +1,9 @@
-import { ALL } from '../../cluster-client/produce.js'
-import { NONE, type Producer } from '../client/producer.js'
-import { answer, claim, table, text } from '../finding.js'
-import { type Lab, yesOrNo } from '../lab.js'
-import { DOCS } from '../links.js'
-import { replicaTable } from '../replica-table.js'
+import { ALL } from '../../cluster-client/produce.ts'
+import { NONE, type Producer } from '../client/producer.ts'
+import { answer, claim, table, text } from '../finding.ts'
+import { type Lab, yesOrNo } from '../lab.ts'
+import { DOCS } from '../links.ts'
+import { replicaTable } from '../replica-table.ts'
 
 const TOPIC = 'payments'
 const ACKS = [

@@ -1,7 +1,7 @@
-import { Group, type GroupOptions } from '../client/group.js'
-import { answer, claim, table, text } from '../finding.js'
-import { type Lab, yesOrNo } from '../lab.js'
-import { DOCS } from '../links.js'
+import { Group, type GroupOptions } from '../client/group.ts'
+import { answer, claim, table, text } from '../finding.ts'
+import { type Lab, yesOrNo } from '../lab.ts'
+import { DOCS } from '../links.ts'
 
 const TOPICS = ['orders', 'payments']
 const LARGE = 'clicks'

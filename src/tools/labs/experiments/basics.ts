@@ -1,8 +1,8 @@
-import { Group } from '../client/group.js'
-import { GroupConsumer } from '../client/group-consumer.js'
-import { answer, claim, partitionRows, rows, text } from '../finding.js'
-import type { Lab } from '../lab.js'
-import { DOCS } from '../links.js'
+import { Group } from '../client/group.ts'
+import { GroupConsumer } from '../client/group-consumer.ts'
+import { answer, claim, partitionRows, rows, text } from '../finding.ts'
+import type { Lab } from '../lab.ts'
+import { DOCS } from '../links.ts'
 
 const TOPIC = 'orders'
 const ORDERS = ['tea', 'milk', 'rice', 'jam', 'egg', 'oil']

@@ -1,9 +1,9 @@
-import { CompressionType } from '../../../protocol/records/index.js'
-import type { ProducerOptions } from '../client/producer.js'
-import { answer, bars, claim, table, text } from '../finding.js'
-import { type Lab, yesOrNo } from '../lab.js'
-import { DOCS } from '../links.js'
-import { type Traffic, trafficFrom } from '../stage.js'
+import { CompressionType } from '../../../protocol/records/index.ts'
+import type { ProducerOptions } from '../client/producer.ts'
+import { answer, bars, claim, table, text } from '../finding.ts'
+import { type Lab, yesOrNo } from '../lab.ts'
+import { DOCS } from '../links.ts'
+import { type Traffic, trafficFrom } from '../stage.ts'
 
 const TOPIC = 'payments'
 const PAYMENTS = 200

@@ -1,8 +1,8 @@
-import type { Producer } from '../client/producer.js'
-import { answer, claim, table } from '../finding.js'
-import { type Lab, yesOrNo } from '../lab.js'
-import { DOCS } from '../links.js'
-import { trafficFrom } from '../stage.js'
+import type { Producer } from '../client/producer.ts'
+import { answer, claim, table } from '../finding.ts'
+import { type Lab, yesOrNo } from '../lab.ts'
+import { DOCS } from '../links.ts'
+import { trafficFrom } from '../stage.ts'
 
 const TOPIC = 'orders'
 const REPLICAS = [[0], [0], [1]]

@@ -1,7 +1,7 @@
-import { PartitionConsumer } from '../client/partition-consumer.js'
-import { answer, claim, type Finding, table, text } from '../finding.js'
-import type { Lab } from '../lab.js'
-import { DOCS } from '../links.js'
+import { PartitionConsumer } from '../client/partition-consumer.ts'
+import { answer, claim, type Finding, table, text } from '../finding.ts'
+import type { Lab } from '../lab.ts'
+import { DOCS } from '../links.ts'
 
 const TOPIC = 'films'
 const CITIES = ['frankfurt', 'paris', 'madrid']

@@ -1,7 +1,7 @@
-import type { RecordView } from '../../admin/views.js'
-import { answer, claim, type Finding, rows, text } from '../finding.js'
-import type { Lab } from '../lab.js'
-import { DOCS } from '../links.js'
+import type { RecordView } from '../../admin/views.ts'
+import { answer, claim, type Finding, rows, text } from '../finding.ts'
+import type { Lab } from '../lab.ts'
+import { DOCS } from '../links.ts'
 
 const TOPIC = 'prices'
 /** Long enough for the log cleaner to run. */

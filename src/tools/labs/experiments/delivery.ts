@@ -1,10 +1,10 @@
-import { Admin } from '../../admin/admin.js'
-import { fetchOffsets } from '../../cluster-client/group-offsets.js'
-import { TransactionalProducer } from '../client/transactional-producer.js'
-import { answer, claim, type Finding, rows, text } from '../finding.js'
-import type { Lab } from '../lab.js'
-import { DOCS } from '../links.js'
-import type { Stage } from '../stage.js'
+import { Admin } from '../../admin/admin.ts'
+import { fetchOffsets } from '../../cluster-client/group-offsets.ts'
+import { TransactionalProducer } from '../client/transactional-producer.ts'
+import { answer, claim, type Finding, rows, text } from '../finding.ts'
+import type { Lab } from '../lab.ts'
+import { DOCS } from '../links.ts'
+import type { Stage } from '../stage.ts'
 
 const ORDERS = ['1', '2', '3', '4', '5', '6']
 /** The application crashes between the two steps of this order. */

@@ -1,7 +1,7 @@
-import { listed } from '../../../util/format.js'
-import { answer, claim, type Finding, table } from '../finding.js'
-import type { Lab } from '../lab.js'
-import { DOCS } from '../links.js'
+import { listed } from '../../../util/format.ts'
+import { answer, claim, type Finding, table } from '../finding.ts'
+import type { Lab } from '../lab.ts'
+import { DOCS } from '../links.ts'
 
 const TOPICS = ['one-copy', 'two-copies', 'three-copies']
 /** The brokers, in the order in which they stop. */

@@ -1,12 +1,12 @@
-import { pause } from '../../../env/time/clock.js'
-import { METADATA_TOPIC } from '../../../protocol/metadata-topic.js'
+import { pause } from '../../../env/time/clock.ts'
+import { METADATA_TOPIC } from '../../../protocol/metadata-topic.ts'
 import {
   DescribeQuorumRequest,
   DescribeQuorumResponse,
-} from '../../../protocol/schema/describe-quorum.js'
-import { answer, claim, type Finding, table, text } from '../finding.js'
-import { type Lab, yesOrNo } from '../lab.js'
-import { DOCS } from '../links.js'
+} from '../../../protocol/schema/describe-quorum.ts'
+import { answer, claim, type Finding, table, text } from '../finding.ts'
+import { type Lab, yesOrNo } from '../lab.ts'
+import { DOCS } from '../links.ts'
 
 const CONTROLLERS = [3000, 3001, 3002]
 const OUTCOMES = ['Neither', 'Only producing', 'Only creating the topic', 'Both']

@@ -1,8 +1,8 @@
-import { answer, claim, text } from '../finding.js'
-import { type Lab, yesOrNo } from '../lab.js'
-import { DOCS } from '../links.js'
-import { dump, fieldOf, request, splice } from '../wire/frame.js'
-import { PREDICT_REACTION, REACTIONS, sendBytes, sent } from '../wire/send.js'
+import { answer, claim, text } from '../finding.ts'
+import { type Lab, yesOrNo } from '../lab.ts'
+import { DOCS } from '../links.ts'
+import { dump, fieldOf, request, splice } from '../wire/frame.ts'
+import { PREDICT_REACTION, REACTIONS, sendBytes, sent } from '../wire/send.ts'
 
 const HEADER = /^(size|header)/
 const HEADER_TAGS = /^header \(tag count/

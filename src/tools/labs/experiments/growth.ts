@@ -1,8 +1,8 @@
-import { reassign } from '../../admin/reassignments.js'
-import { answer, claim, text } from '../finding.js'
-import { type Lab, yesOrNo } from '../lab.js'
-import { DOCS } from '../links.js'
-import { replicaTable } from '../replica-table.js'
+import { reassign } from '../../admin/reassignments.ts'
+import { answer, claim, text } from '../finding.ts'
+import { type Lab, yesOrNo } from '../lab.ts'
+import { DOCS } from '../links.ts'
+import { replicaTable } from '../replica-table.ts'
 
 const TOPIC = 'orders'
 

@@ -1,7 +1,7 @@
-import { Group } from '../client/group.js'
-import { answer, claim, text } from '../finding.js'
-import { type Lab, yesOrNo } from '../lab.js'
-import { DOCS } from '../links.js'
+import { Group } from '../client/group.ts'
+import { answer, claim, text } from '../finding.ts'
+import { type Lab, yesOrNo } from '../lab.ts'
+import { DOCS } from '../links.ts'
 
 const TOPIC = 'orders'
 

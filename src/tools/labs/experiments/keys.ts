@@ -1,8 +1,8 @@
-import { errorName, type KafkaError } from '../../../protocol/errors.js'
-import { murmur2 } from '../../cluster-client/partitioner.js'
-import { answer, claim, partitionRows, rows, table, text } from '../finding.js'
-import { type Lab, yesOrNo } from '../lab.js'
-import { DOCS } from '../links.js'
+import { errorName, type KafkaError } from '../../../protocol/errors.ts'
+import { murmur2 } from '../../cluster-client/partitioner.ts'
+import { answer, claim, partitionRows, rows, table, text } from '../finding.ts'
+import { type Lab, yesOrNo } from '../lab.ts'
+import { DOCS } from '../links.ts'
 
 const TOPIC = 'orders'
 const CUSTOMERS = ['alice', 'bob', 'carol', 'dave', 'erin', 'frank']

@@ -1,8 +1,8 @@
-import { Group } from '../client/group.js'
-import { PartitionConsumer } from '../client/partition-consumer.js'
-import { answer, type Bar, bars, claim, table, text } from '../finding.js'
-import { type Lab, yesOrNo } from '../lab.js'
-import { DOCS } from '../links.js'
+import { Group } from '../client/group.ts'
+import { PartitionConsumer } from '../client/partition-consumer.ts'
+import { answer, type Bar, bars, claim, table, text } from '../finding.ts'
+import { type Lab, yesOrNo } from '../lab.ts'
+import { DOCS } from '../links.ts'
 
 const TOPIC = 'mails'
 const GROUP = 'sender'

@@ -1,7 +1,7 @@
-import { PartitionConsumer } from '../client/partition-consumer.js'
-import { answer, claim, table } from '../finding.js'
-import { type Lab, yesOrNo } from '../lab.js'
-import { DOCS } from '../links.js'
+import { PartitionConsumer } from '../client/partition-consumer.ts'
+import { answer, claim, table } from '../finding.ts'
+import { type Lab, yesOrNo } from '../lab.ts'
+import { DOCS } from '../links.ts'
 
 const TOPIC = 'alerts'
 /** Timers can fire slightly early by the journal's clock. */

@@ -1,8 +1,8 @@
-import { ALL } from '../../cluster-client/produce.js'
-import type { SendResult } from '../client/producer.js'
-import { answer, claim, table, text } from '../finding.js'
-import { type Lab, yesOrNo } from '../lab.js'
-import { DOCS } from '../links.js'
+import { ALL } from '../../cluster-client/produce.ts'
+import type { SendResult } from '../client/producer.ts'
+import { answer, claim, table, text } from '../finding.ts'
+import { type Lab, yesOrNo } from '../lab.ts'
+import { DOCS } from '../links.ts'
 
 const TOPIC = 'contracts'
 

@@ -1,7 +1,7 @@
-import { answer, claim, rows, text } from '../finding.js'
-import { type Lab, yesOrNo } from '../lab.js'
-import { DOCS } from '../links.js'
-import type { Stage } from '../stage.js'
+import { answer, claim, rows, text } from '../finding.ts'
+import { type Lab, yesOrNo } from '../lab.ts'
+import { DOCS } from '../links.ts'
+import type { Stage } from '../stage.ts'
 
 const TOPIC = 'orders'
 const COPY = 'east.orders'

@@ -1,11 +1,11 @@
-import { murmur2 } from '../../cluster-client/partitioner.js'
-import { ALL } from '../../cluster-client/produce.js'
-import { Group } from '../client/group.js'
-import { GroupConsumer } from '../client/group-consumer.js'
-import { answer, bars, claim, table, text } from '../finding.js'
-import { type Lab, yesOrNo } from '../lab.js'
-import { DOCS } from '../links.js'
-import { replicaTable } from '../replica-table.js'
+import { murmur2 } from '../../cluster-client/partitioner.ts'
+import { ALL } from '../../cluster-client/produce.ts'
+import { Group } from '../client/group.ts'
+import { GroupConsumer } from '../client/group-consumer.ts'
+import { answer, bars, claim, table, text } from '../finding.ts'
+import { type Lab, yesOrNo } from '../lab.ts'
+import { DOCS } from '../links.ts'
+import { replicaTable } from '../replica-table.ts'
 
 const KEYS = 1000
 const PARTITIONS = 4

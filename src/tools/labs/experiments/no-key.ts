@@ -1,8 +1,8 @@
-import { seededRandom } from '../../../env/random.js'
-import { answer, type Bar, bars, claim, table, text } from '../finding.js'
-import { type Lab, yesOrNo } from '../lab.js'
-import { DOCS } from '../links.js'
-import { type Traffic, trafficFrom } from '../stage.js'
+import { seededRandom } from '../../../env/random.ts'
+import { answer, type Bar, bars, claim, table, text } from '../finding.ts'
+import { type Lab, yesOrNo } from '../lab.ts'
+import { DOCS } from '../links.ts'
+import { type Traffic, trafficFrom } from '../stage.ts'
 
 const TOPIC = 'clicks'
 const PARTITIONS = 6

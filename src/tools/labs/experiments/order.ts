@@ -1,7 +1,7 @@
-import type { RecordView } from '../../admin/views.js'
-import { answer, claim, partitionRows, rows, text } from '../finding.js'
-import { type Lab, yesOrNo } from '../lab.js'
-import { DOCS } from '../links.js'
+import type { RecordView } from '../../admin/views.ts'
+import { answer, claim, partitionRows, rows, text } from '../finding.ts'
+import { type Lab, yesOrNo } from '../lab.ts'
+import { DOCS } from '../links.ts'
 
 const PLAYERS = ['anna', 'cleo', 'eva']
 const MOVES = 12

@@ -1,8 +1,8 @@
-import { Group, type GroupOptions } from '../client/group.js'
-import type { AssignmentChange } from '../client/member.js'
-import { answer, claim, type Finding, table, text } from '../finding.js'
-import type { Lab } from '../lab.js'
-import { DOCS } from '../links.js'
+import { Group, type GroupOptions } from '../client/group.ts'
+import type { AssignmentChange } from '../client/member.ts'
+import { answer, claim, type Finding, table, text } from '../finding.ts'
+import type { Lab } from '../lab.ts'
+import { DOCS } from '../links.ts'
 
 const TOPIC = 'orders'
 

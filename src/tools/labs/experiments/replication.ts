@@ -1,8 +1,8 @@
-import { pause } from '../../../env/time/clock.js'
-import { answer, claim, type Finding, rows, text } from '../finding.js'
-import { type Lab, yesOrNo } from '../lab.js'
-import { DOCS } from '../links.js'
-import { replicaTable } from '../replica-table.js'
+import { pause } from '../../../env/time/clock.ts'
+import { answer, claim, type Finding, rows, text } from '../finding.ts'
+import { type Lab, yesOrNo } from '../lab.ts'
+import { DOCS } from '../links.ts'
+import { replicaTable } from '../replica-table.ts'
 
 const TOPIC = 'orders'
 /** Exceeds replica.fetch.wait.max.ms, so that a follower's waiting Fetch request ends. */

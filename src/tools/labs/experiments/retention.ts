@@ -1,6 +1,6 @@
-import { answer, claim, type Finding, table, text } from '../finding.js'
-import { type Lab, yesOrNo } from '../lab.js'
-import { DOCS } from '../links.js'
+import { answer, claim, type Finding, table, text } from '../finding.ts'
+import { type Lab, yesOrNo } from '../lab.ts'
+import { DOCS } from '../links.ts'
 
 const TOPIC = 'news'
 const MIB = 1024 * 1024

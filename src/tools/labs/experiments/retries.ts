@@ -1,9 +1,9 @@
-import type { RecordView } from '../../admin/views.js'
-import { IdempotentProducer } from '../../record-io/write/idempotent-producer.js'
-import type { ProducerOptions } from '../client/producer.js'
-import { answer, claim, type Finding, table, text } from '../finding.js'
-import type { Lab } from '../lab.js'
-import { DOCS } from '../links.js'
+import type { RecordView } from '../../admin/views.ts'
+import { IdempotentProducer } from '../../record-io/write/idempotent-producer.ts'
+import type { ProducerOptions } from '../client/producer.ts'
+import { answer, claim, type Finding, table, text } from '../finding.ts'
+import type { Lab } from '../lab.ts'
+import { DOCS } from '../links.ts'
 
 const TRANSFERS = ['100 EUR', '200 EUR', '300 EUR']
 

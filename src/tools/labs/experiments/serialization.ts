@@ -1,6 +1,6 @@
-import { answer, claim, table, text } from '../finding.js'
-import { type Lab, yesOrNo } from '../lab.js'
-import { DOCS } from '../links.js'
+import { answer, claim, table, text } from '../finding.ts'
+import { type Lab, yesOrNo } from '../lab.ts'
+import { DOCS } from '../links.ts'
 
 const TOPIC = 'prices'
 /** The number 1250, as Java's IntegerSerializer, LongSerializer and StringSerializer write it. */

@@ -1,7 +1,7 @@
-import { TransactionalProducer } from '../client/transactional-producer.js'
-import { answer, claim, type Finding, table } from '../finding.js'
-import { type Lab, yesOrNo } from '../lab.js'
-import { DOCS } from '../links.js'
+import { TransactionalProducer } from '../client/transactional-producer.ts'
+import { answer, claim, type Finding, table } from '../finding.ts'
+import { type Lab, yesOrNo } from '../lab.ts'
+import { DOCS } from '../links.ts'
 
 const TOPIC = 'payments'
 

@@ -1,12 +1,12 @@
-import { ApiKey } from '../../../protocol/api-keys.js'
-import { SIZE_BYTES } from '../../../protocol/big-endian.js'
-import { decodeResponseFrame } from '../../../protocol/codec/headers.js'
-import { ApiVersionsResponse } from '../../../protocol/schema/api-versions.js'
-import { answer, claim, table, text } from '../finding.js'
-import { type Lab, yesOrNo } from '../lab.js'
-import { DOCS } from '../links.js'
-import { dump, fieldOf, request, splice } from '../wire/frame.js'
-import { type Delivery, PREDICT_REACTION, REACTIONS, sendBytes, sent } from '../wire/send.js'
+import { ApiKey } from '../../../protocol/api-keys.ts'
+import { SIZE_BYTES } from '../../../protocol/big-endian.ts'
+import { decodeResponseFrame } from '../../../protocol/codec/headers.ts'
+import { ApiVersionsResponse } from '../../../protocol/schema/api-versions.ts'
+import { answer, claim, table, text } from '../finding.ts'
+import { type Lab, yesOrNo } from '../lab.ts'
+import { DOCS } from '../links.ts'
+import { dump, fieldOf, request, splice } from '../wire/frame.ts'
+import { type Delivery, PREDICT_REACTION, REACTIONS, sendBytes, sent } from '../wire/send.ts'
 
 const apiVersions = (version: number) =>
   request('ApiVersions', version, { clientSoftwareName: 'lab', clientSoftwareVersion: '1' })

@@ -1,7 +1,7 @@
-import { chapters } from '../index.js'
-import type { Chapter, Lab } from '../lab.js'
-import { pageCache } from './page-cache.js'
-import { throughput } from './throughput.js'
+import { chapters } from '../index.ts'
+import type { Chapter, Lab } from '../lab.ts'
+import { pageCache } from './page-cache.ts'
+import { throughput } from './throughput.ts'
 
 const TERMINAL_LABS = [pageCache, throughput]
 

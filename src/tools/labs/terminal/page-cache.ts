@@ -1,10 +1,10 @@
-import { NodeDisk } from '../../../env/disk/node-disk.js'
-import { withTemporaryDirectory } from '../../../env/disk/temporary-directory.js'
-import { answer, claim, table, text } from '../finding.js'
-import { type Lab, yesOrNo } from '../lab.js'
-import { DOCS } from '../links.js'
-import { Stage } from '../stage.js'
-import { PAGE_CACHE } from '../terminal-labs.js'
+import { NodeDisk } from '../../../env/disk/node-disk.ts'
+import { withTemporaryDirectory } from '../../../env/disk/temporary-directory.ts'
+import { answer, claim, table, text } from '../finding.ts'
+import { type Lab, yesOrNo } from '../lab.ts'
+import { DOCS } from '../links.ts'
+import { Stage } from '../stage.ts'
+import { PAGE_CACHE } from '../terminal-labs.ts'
 
 const TOPIC = 'events'
 const RECORDS = 100

@@ -1,13 +1,13 @@
 // Builds, annotates and alters frames. Here, a frame includes its size prefix.
-import { SIZE_BYTES } from '../../../protocol/big-endian.js'
+import { SIZE_BYTES } from '../../../protocol/big-endian.ts'
 import {
   explainBytes,
   explainRequest,
   explainResponse,
   type Part,
-} from '../../capture/explain/explain.js'
-import { frameOf } from '../../capture/request-input.js'
-import type { Dump, Finding } from '../finding.js'
+} from '../../capture/explain/explain.ts'
+import { frameOf } from '../../capture/request-input.ts'
+import type { Dump, Finding } from '../finding.ts'
 
 export interface Annotated {
   readonly bytes: Buffer

@@ -1,12 +1,12 @@
-import { parseAddress } from '../../../env/net/address-text.js'
-import { systemNetwork } from '../../../env/net/node-network.js'
-import { pause } from '../../../env/time/clock.js'
-import { FrameReader } from '../../../network/frame-reader.js'
-import { diagnoseFrame } from '../../../protocol/mistakes/diagnose.js'
-import type { Finding, SentRequest } from '../finding.js'
-import type { Prediction } from '../lab.js'
-import type { Stage } from '../stage.js'
-import { annotate, withSize } from './frame.js'
+import { parseAddress } from '../../../env/net/address-text.ts'
+import { systemNetwork } from '../../../env/net/node-network.ts'
+import { pause } from '../../../env/time/clock.ts'
+import { FrameReader } from '../../../network/frame-reader.ts'
+import { diagnoseFrame } from '../../../protocol/mistakes/diagnose.ts'
+import type { Finding, SentRequest } from '../finding.ts'
+import type { Prediction } from '../lab.ts'
+import type { Stage } from '../stage.ts'
+import { annotate, withSize } from './frame.ts'
 
 const POLL_MS = 10
 /** Polls before giving up. Unlike a deadline, a count leaves the broker enough time on a busy machine. */

@@ -1,5 +1,5 @@
-import { NetworkError } from '../../../env/net/network.js'
-import { errorName, KafkaError } from '../../../protocol/errors.js'
+import { NetworkError } from '../../../env/net/network.ts'
+import { errorName, KafkaError } from '../../../protocol/errors.ts'
 
 /** Returns an error's message, after Kafka's name for the error if it has one. */
 export function describeError(error: unknown): string {

@@ -1,13 +1,13 @@
-import { apis } from '../../../protocol/apis.js'
-import { SIZE_BYTES } from '../../../protocol/big-endian.js'
-import { decodeRequestHeader } from '../../../protocol/codec/headers.js'
-import { decode } from '../../../protocol/codec/index.js'
-import { toJsonValue } from '../../http/json.js'
-import type { Stage } from '../../labs/stage.js'
-import { annotate, request } from '../../labs/wire/frame.js'
-import { sendBytes } from '../../labs/wire/send.js'
-import type { EditorFrame, EditorInput, EditorOutput } from '../messages.js'
-import type { LabRun } from './lab-run.js'
+import { apis } from '../../../protocol/apis.ts'
+import { SIZE_BYTES } from '../../../protocol/big-endian.ts'
+import { decodeRequestHeader } from '../../../protocol/codec/headers.ts'
+import { decode } from '../../../protocol/codec/index.ts'
+import { toJsonValue } from '../../http/json.ts'
+import type { Stage } from '../../labs/stage.ts'
+import { annotate, request } from '../../labs/wire/frame.ts'
+import { sendBytes } from '../../labs/wire/send.ts'
+import type { EditorFrame, EditorInput, EditorOutput } from '../messages.ts'
+import type { LabRun } from './lab-run.ts'
 
 const viewOf = ({ bytes, ...explanation }: ReturnType<typeof annotate>): EditorFrame => ({
   bytes: bytes.toString('base64'),

@@ -1,9 +1,9 @@
-import { pause, systemClock } from '../../../env/time/clock.js'
-import type { Settings, Step } from '../../labs/lab.js'
-import type { Stage } from '../../labs/stage.js'
-import type { LabState, Publish } from '../messages.js'
-import { describeError } from './describe-error.js'
-import type { Player } from './player.js'
+import { pause, systemClock } from '../../../env/time/clock.ts'
+import type { Settings, Step } from '../../labs/lab.ts'
+import type { Stage } from '../../labs/stage.ts'
+import type { LabState, Publish } from '../messages.ts'
+import { describeError } from './describe-error.ts'
+import type { Player } from './player.ts'
 
 /** Time for the requests in flight to arrive before the clock stops. */
 const SETTLE_MS = 10
@@ -13,14 +13,22 @@ export class LabRun {
   #state: LabState
   /** The number of steps and edited requests in flight. */
   #running = 0
+  private readonly stage: Stage
+  private readonly steps: readonly Step[]
+  private readonly player: Player
+  private readonly publish: Publish
 
   constructor(
-    private readonly stage: Stage,
-    private readonly steps: readonly Step[],
+    stage: Stage,
+    steps: readonly Step[],
     settings: Settings,
-    private readonly player: Player,
-    private readonly publish: Publish,
+    player: Player,
+    publish: Publish,
   ) {
+    this.stage = stage
+    this.steps = steps
+    this.player = player
+    this.publish = publish
     const outlines = steps.map(({ run: _, ...outline }) => outline)
     this.#state = {
       settings,

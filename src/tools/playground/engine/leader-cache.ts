@@ -1,8 +1,8 @@
-import { systemClock } from '../../../env/time/clock.js'
-import { MetadataRequest, MetadataResponse } from '../../../protocol/schema/metadata.js'
-import type { ClusterClient } from '../../cluster-client/cluster-client.js'
-import { requireKnown, type TopicMetadata } from '../../cluster-client/metadata.js'
-import { TOPIC } from '../messages.js'
+import { systemClock } from '../../../env/time/clock.ts'
+import { MetadataRequest, MetadataResponse } from '../../../protocol/schema/metadata.ts'
+import type { ClusterClient } from '../../cluster-client/cluster-client.ts'
+import { requireKnown, type TopicMetadata } from '../../cluster-client/metadata.ts'
+import { TOPIC } from '../messages.ts'
 
 const METADATA_VERSION = 12
 const TIMEOUT_MS = 1000
@@ -15,8 +15,11 @@ export class LeaderCache {
   #topicId = ''
   #expiresMs = 0
   #refreshes = 0
+  private readonly brokers: ClusterClient
 
-  constructor(private readonly brokers: ClusterClient) {}
+  constructor(brokers: ClusterClient) {
+    this.brokers = brokers
+  }
 
   /** The leader ids by partition; -1 if there is no leader. */
   get cached(): readonly number[] {

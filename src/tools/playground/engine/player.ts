@@ -1,7 +1,7 @@
-import type { Timeline } from '../../../env/browser/time/timeline.js'
-import { wallClockMs } from '../../../env/time/machine-time.js'
-import type { Caption, Publish, Speed } from '../messages.js'
-import type { RequestEvent, RequestFeed } from './request-feed.js'
+import type { Timeline } from '../../../env/browser/time/timeline.ts'
+import { wallClockMs } from '../../../env/time/machine-time.ts'
+import type { Caption, Publish, Speed } from '../messages.ts'
+import type { RequestEvent, RequestFeed } from './request-feed.ts'
 
 /** `rate` is virtual time per real time. The clock stops for `holdMs` at each request that is not routine. */
 const SPEEDS: Readonly<Record<Speed, { readonly rate: number; readonly holdMs: number }>> = {
@@ -40,11 +40,13 @@ export class Player {
   #startMs = 0
   #reportedMs = 0
   #onReport = (): void => {}
+  private readonly timeline: Timeline
+  private readonly publish: Publish
 
-  constructor(
-    private readonly timeline: Timeline,
-    private readonly publish: Publish,
-  ) {}
+  constructor(timeline: Timeline, publish: Publish) {
+    this.timeline = timeline
+    this.publish = publish
+  }
 
   /** Takes control of the timeline, which runs at full speed until then. */
   start(feed: Pick<RequestFeed, 'take'>, onReport: () => void): void {

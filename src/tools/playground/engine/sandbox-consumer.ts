@@ -1,16 +1,16 @@
-import { pause, systemClock } from '../../../env/time/clock.js'
-import { ErrorCode, requireNone } from '../../../protocol/errors.js'
-import { batchesOf, lastOffset } from '../../../protocol/records/index.js'
-import { FetchRequest, FetchResponse } from '../../../protocol/schema/fetch.js'
-import { ClassicMembership } from '../../cluster-client/classic-membership.js'
-import type { ClusterClient } from '../../cluster-client/cluster-client.js'
-import { fetchOffsets } from '../../cluster-client/group-offsets.js'
-import { EARLIEST, listOffsets } from '../../cluster-client/list-offsets.js'
-import { range, split } from '../../labs/client/assignors.js'
-import { assignedIn, encodeAssignment, encodeSubscription } from '../../labs/client/subscription.js'
-import { type Outcome, TOPIC } from '../messages.js'
-import { describeError } from './describe-error.js'
-import { LeaderCache } from './leader-cache.js'
+import { pause, systemClock } from '../../../env/time/clock.ts'
+import { ErrorCode, requireNone } from '../../../protocol/errors.ts'
+import { batchesOf, lastOffset } from '../../../protocol/records/index.ts'
+import { FetchRequest, FetchResponse } from '../../../protocol/schema/fetch.ts'
+import { ClassicMembership } from '../../cluster-client/classic-membership.ts'
+import type { ClusterClient } from '../../cluster-client/cluster-client.ts'
+import { fetchOffsets } from '../../cluster-client/group-offsets.ts'
+import { EARLIEST, listOffsets } from '../../cluster-client/list-offsets.ts'
+import { range, split } from '../../labs/client/assignors.ts'
+import { assignedIn, encodeAssignment, encodeSubscription } from '../../labs/client/subscription.ts'
+import { type Outcome, TOPIC } from '../messages.ts'
+import { describeError } from './describe-error.ts'
+import { LeaderCache } from './leader-cache.ts'
 
 const MEMBERSHIP = {
   groupInstanceId: null,
@@ -42,13 +42,15 @@ export class SandboxConsumer {
   #commitDueMs = 0
   #mustJoin = true
   #isClosed = false
+  readonly groupId: string
+  private readonly brokers: ClusterClient
+  private readonly fetcher: ClusterClient
 
   /** @param fetcher separate connections for long polls, which would delay the other requests */
-  constructor(
-    readonly groupId: string,
-    private readonly brokers: ClusterClient,
-    private readonly fetcher: ClusterClient,
-  ) {
+  constructor(groupId: string, brokers: ClusterClient, fetcher: ClusterClient) {
+    this.groupId = groupId
+    this.brokers = brokers
+    this.fetcher = fetcher
     this.#membership = new ClassicMembership({ ...MEMBERSHIP, groupId }, brokers)
     this.#leaders = new LeaderCache(fetcher)
     this.#loop = this.#run()

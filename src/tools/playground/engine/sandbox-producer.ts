@@ -1,13 +1,13 @@
-import { pause, systemClock } from '../../../env/time/clock.js'
-import { ErrorCode, KafkaError, requireNone } from '../../../protocol/errors.js'
-import { buildBatch } from '../../../protocol/records/index.js'
-import { ProduceRequest } from '../../../protocol/schema/produce.js'
-import type { ClusterClient } from '../../cluster-client/cluster-client.js'
-import { partitionForKey } from '../../cluster-client/partitioner.js'
-import { ALL, PRODUCE_VERSION, produceRequest, sendBatches } from '../../cluster-client/produce.js'
-import { type Outcome, type ProducerConfig, TOPIC } from '../messages.js'
-import { describeError } from './describe-error.js'
-import { LeaderCache } from './leader-cache.js'
+import { pause, systemClock } from '../../../env/time/clock.ts'
+import { ErrorCode, KafkaError, requireNone } from '../../../protocol/errors.ts'
+import { buildBatch } from '../../../protocol/records/index.ts'
+import { ProduceRequest } from '../../../protocol/schema/produce.ts'
+import type { ClusterClient } from '../../cluster-client/cluster-client.ts'
+import { partitionForKey } from '../../cluster-client/partitioner.ts'
+import { ALL, PRODUCE_VERSION, produceRequest, sendBatches } from '../../cluster-client/produce.ts'
+import { type Outcome, type ProducerConfig, TOPIC } from '../messages.ts'
+import { describeError } from './describe-error.ts'
+import { LeaderCache } from './leader-cache.ts'
 
 const INTERVAL_MS = 1500
 /** `request.timeout.ms` */
@@ -22,8 +22,10 @@ export class SandboxProducer {
   readonly #leaders: LeaderCache
   #sent = 0
   #isClosed = false
+  private readonly brokers: ClusterClient
 
-  constructor(private readonly brokers: ClusterClient) {
+  constructor(brokers: ClusterClient) {
+    this.brokers = brokers
     this.#leaders = new LeaderCache(brokers)
     void this.#sendContinuously()
   }

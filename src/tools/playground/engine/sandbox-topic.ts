@@ -1,16 +1,19 @@
-import { ConfigResourceType } from '../../../metadata/config/resource.js'
-import { Admin } from '../../admin/admin.js'
-import { reassign } from '../../admin/reassignments.js'
-import type { EmbeddedCluster } from '../../embedded/embedded-cluster.js'
-import { TOPIC, type TopicState } from '../messages.js'
+import { ConfigResourceType } from '../../../metadata/config/resource.ts'
+import { Admin } from '../../admin/admin.ts'
+import { reassign } from '../../admin/reassignments.ts'
+import type { EmbeddedCluster } from '../../embedded/embedded-cluster.ts'
+import { TOPIC, type TopicState } from '../messages.ts'
 
 const MIN_ISR = 'min.insync.replicas'
 
 /** Reads the sandbox's topic from the cluster's metadata, and changes it with admin requests. */
 export class SandboxTopic {
   readonly admin = new Admin(() => this.cluster.parts.running)
+  private readonly cluster: EmbeddedCluster
 
-  constructor(private readonly cluster: EmbeddedCluster) {}
+  constructor(cluster: EmbeddedCluster) {
+    this.cluster = cluster
+  }
 
   get state(): TopicState | undefined {
     const assignments = this.#assignments

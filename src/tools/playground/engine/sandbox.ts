@@ -1,15 +1,15 @@
-import { parseAddress } from '../../../env/net/address-text.js'
-import { systemNetwork } from '../../../env/net/node-network.js'
-import { systemRandom } from '../../../env/random.js'
-import { systemClock } from '../../../env/time/clock.js'
-import { ClusterClient } from '../../cluster-client/cluster-client.js'
-import type { EmbeddedCluster } from '../../embedded/embedded-cluster.js'
-import type { LabClusterOptions } from '../../labs/stage.js'
-import { LIMITS, type Outcome, type Publish, type SandboxCommand } from '../messages.js'
-import { describeError } from './describe-error.js'
-import { SandboxConsumer } from './sandbox-consumer.js'
-import { SandboxProducer } from './sandbox-producer.js'
-import { SandboxTopic } from './sandbox-topic.js'
+import { parseAddress } from '../../../env/net/address-text.ts'
+import { systemNetwork } from '../../../env/net/node-network.ts'
+import { systemRandom } from '../../../env/random.ts'
+import { systemClock } from '../../../env/time/clock.ts'
+import { ClusterClient } from '../../cluster-client/cluster-client.ts'
+import type { EmbeddedCluster } from '../../embedded/embedded-cluster.ts'
+import type { LabClusterOptions } from '../../labs/stage.ts'
+import { LIMITS, type Outcome, type Publish, type SandboxCommand } from '../messages.ts'
+import { describeError } from './describe-error.ts'
+import { SandboxConsumer } from './sandbox-consumer.ts'
+import { SandboxProducer } from './sandbox-producer.ts'
+import { SandboxTopic } from './sandbox-topic.ts'
 
 const GROUP_NAMES = ['billing', 'shipping', 'audit']
 
@@ -43,11 +43,12 @@ export class Sandbox {
   #pending = 0
   #error: string | undefined
   #reported = ''
+  private readonly cluster: EmbeddedCluster
+  private readonly publish: Publish
 
-  private constructor(
-    private readonly cluster: EmbeddedCluster,
-    private readonly publish: Publish,
-  ) {
+  private constructor(cluster: EmbeddedCluster, publish: Publish) {
+    this.cluster = cluster
+    this.publish = publish
     this.#topic = new SandboxTopic(cluster)
   }
 

@@ -1,5 +1,5 @@
 import { useState } from 'preact/hooks'
-import { Dialog } from '../../console/web/components/dialog.js'
+import { Dialog } from '../../console/web/components/dialog.tsx'
 
 export function AboutButton() {
   const [isOpen, setOpen] = useState(false)

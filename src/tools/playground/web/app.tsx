@@ -1,20 +1,20 @@
 import { useEffect, useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks'
-import { setTransport } from '../../console/web/api.js'
+import { setTransport } from '../../console/web/api.ts'
 import {
   type ConsoleLocation,
   linkTo,
   parseLocation,
   setLinkedLab,
   useLocation,
-} from '../../console/web/location.js'
-import type { Activity } from '../messages.js'
-import { AboutButton } from './about.js'
-import { ClusterView } from './cluster-view.js'
-import { CoursePage, linkOf } from './course.js'
-import { Engine, useEngine } from './engine.js'
-import { LabPanel } from './lab-panel.js'
-import { SandboxPanel } from './sandbox-panel.js'
-import { TimeBar } from './time-bar.js'
+} from '../../console/web/location.ts'
+import type { Activity } from '../messages.ts'
+import { AboutButton } from './about.tsx'
+import { ClusterView } from './cluster-view.tsx'
+import { CoursePage, linkOf } from './course.tsx'
+import { Engine, useEngine } from './engine.ts'
+import { LabPanel } from './lab-panel.tsx'
+import { SandboxPanel } from './sandbox-panel.tsx'
+import { TimeBar } from './time-bar.tsx'
 
 const LAB_PREFIX = '#/lab/'
 const isConsolePage = (page: string): boolean => !['', 'sandbox', 'lab', 'course'].includes(page)

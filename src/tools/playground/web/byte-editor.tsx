@@ -1,8 +1,8 @@
 import { useRef, useState } from 'preact/hooks'
-import { Form, TextField } from '../../console/web/components/form.js'
-import { FrameView } from '../../console/web/inspector/frame.js'
-import type { Node } from '../../console/web/inspector/tree.js'
-import type { EditorFrame } from '../messages.js'
+import { Form, TextField } from '../../console/web/components/form.tsx'
+import { FrameView } from '../../console/web/inspector/frame.tsx'
+import type { Node } from '../../console/web/inspector/tree.ts'
+import type { EditorFrame } from '../messages.ts'
 
 const SIZE_DIGITS = 8
 const HEX_BYTES = /^\s*([\da-f]{2}\s*)*$/i

@@ -1,5 +1,5 @@
-import { linkTo } from '../../console/web/location.js'
-import type { Activity, EngineState } from '../messages.js'
+import { linkTo } from '../../console/web/location.ts'
+import type { Activity, EngineState } from '../messages.ts'
 
 export const linkOf = ({ lab, settings }: Activity): string =>
   lab === undefined ? '#/sandbox' : linkTo(['lab', lab], { ...settings, lab: undefined })

@@ -1,6 +1,6 @@
 import { useLayoutEffect, useState } from 'preact/hooks'
-import type { Transport } from '../../console/web/api.js'
-import type { Activity, Command, ConsoleResponse, EngineState, Report } from '../messages.js'
+import type { Transport } from '../../console/web/api.ts'
+import type { Activity, Command, ConsoleResponse, EngineState, Report } from '../messages.ts'
 
 /** The bundled source of `engine/worker.ts`. Defined by the build. */
 declare const SAMSA_ENGINE: string
@@ -14,8 +14,10 @@ export class Engine {
   readonly #listeners = new Set<() => void>()
   readonly #requests = new Map<number, (response: ConsoleResponse) => void>()
   #lastId = 0
+  readonly activity: Activity
 
-  constructor(readonly activity: Activity) {
+  constructor(activity: Activity) {
+    this.activity = activity
     this.#worker.onmessage = ({ data }: MessageEvent<Report>) => {
       if ('state' in data) this.#update(data.state)
       else this.#requests.get(data.response.id)?.(data.response)

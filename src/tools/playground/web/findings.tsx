@@ -1,5 +1,5 @@
-import type { Bar, Dump, Finding } from '../../labs/finding.js'
-import { SentView } from './frame-editor.js'
+import type { Bar, Dump, Finding } from '../../labs/finding.ts'
+import { SentView } from './frame-editor.tsx'
 
 /** Renders one result of a lab step. The prediction displays an `answer`. */
 export function FindingView({ finding }: { finding: Finding }) {

@@ -1,13 +1,13 @@
 import { useEffect, useRef, useState } from 'preact/hooks'
-import { post, postQuery, useQuery } from '../../console/web/api.js'
-import { Dialog } from '../../console/web/components/dialog.js'
-import { Tabs } from '../../console/web/components/tabs.js'
-import type { JsonObject } from '../../console/web/inspector/body.js'
-import { RequestForm } from '../../console/web/inspector/composer.js'
-import { FrameView } from '../../console/web/inspector/frame.js'
-import type { SentRequest } from '../../labs/finding.js'
-import { EDITOR_PATH, type EditorInput, type EditorOutput } from '../messages.js'
-import { ByteEditor } from './byte-editor.js'
+import { post, postQuery, useQuery } from '../../console/web/api.ts'
+import { Dialog } from '../../console/web/components/dialog.tsx'
+import { Tabs } from '../../console/web/components/tabs.tsx'
+import type { JsonObject } from '../../console/web/inspector/body.ts'
+import { RequestForm } from '../../console/web/inspector/composer.tsx'
+import { FrameView } from '../../console/web/inspector/frame.tsx'
+import type { SentRequest } from '../../labs/finding.ts'
+import { EDITOR_PATH, type EditorInput, type EditorOutput } from '../messages.ts'
+import { ByteEditor } from './byte-editor.tsx'
 
 interface SentProps {
   readonly sent: SentRequest

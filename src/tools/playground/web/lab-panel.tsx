@@ -1,12 +1,12 @@
 import { useState } from 'preact/hooks'
-import { Form, Select } from '../../console/web/components/form.js'
-import { GlossaryText } from '../../console/web/components/glossary-text.js'
-import { navigate } from '../../console/web/location.js'
-import type { Override } from '../../labs/overrides.js'
-import type { LabOutline } from '../messages.js'
-import { linkOf } from './course.js'
-import { type Engine, useEngine } from './engine.js'
-import { LabStep } from './lab-step.js'
+import { Form, Select } from '../../console/web/components/form.tsx'
+import { GlossaryText } from '../../console/web/components/glossary-text.tsx'
+import { navigate } from '../../console/web/location.ts'
+import type { Override } from '../../labs/overrides.ts'
+import type { LabOutline } from '../messages.ts'
+import { linkOf } from './course.tsx'
+import { type Engine, useEngine } from './engine.ts'
+import { LabStep } from './lab-step.tsx'
 
 interface LabProps {
   readonly engine: Engine

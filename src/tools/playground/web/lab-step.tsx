@@ -1,11 +1,11 @@
 import { useEffect, useId, useRef, useState } from 'preact/hooks'
-import { linkTo, navigate, parseLocation } from '../../console/web/location.js'
-import { pages } from '../../console/web/pages.js'
-import type { Prediction } from '../../labs/lab.js'
-import type { LabState } from '../messages.js'
-import { linkOf } from './course.js'
-import { type Engine, useEngine } from './engine.js'
-import { FindingView } from './findings.js'
+import { linkTo, navigate, parseLocation } from '../../console/web/location.ts'
+import { pages } from '../../console/web/pages.ts'
+import type { Prediction } from '../../labs/lab.ts'
+import type { LabState } from '../messages.ts'
+import { linkOf } from './course.tsx'
+import { type Engine, useEngine } from './engine.ts'
+import { FindingView } from './findings.tsx'
 
 /** One step of a lab: read, predict, run, and compare. */
 export function LabStep({ engine, state, at }: { engine: Engine; state: LabState; at: number }) {

@@ -1,6 +1,6 @@
 import { render } from 'preact'
-import { escapeRenderedText } from '../../console/web/rendered-text.js'
-import { App } from './app.js'
+import { escapeRenderedText } from '../../console/web/rendered-text.ts'
+import { App } from './app.tsx'
 
 escapeRenderedText()
 render(<App />, document.getElementById('app')!)

@@ -1,6 +1,6 @@
 import type { ComponentChildren } from 'preact'
 import { useState } from 'preact/hooks'
-import { Checkbox, Select, TextField } from '../../console/web/components/form.js'
+import { Checkbox, Select, TextField } from '../../console/web/components/form.tsx'
 import {
   type ClientState,
   type LabOutline,
@@ -9,9 +9,9 @@ import {
   type SandboxState,
   TOPIC,
   type TopicState,
-} from '../messages.js'
-import { linkOf } from './course.js'
-import { type Engine, useEngine } from './engine.js'
+} from '../messages.ts'
+import { linkOf } from './course.tsx'
+import { type Engine, useEngine } from './engine.ts'
 
 const IDEAS = [
   [

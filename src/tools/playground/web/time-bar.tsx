@@ -1,8 +1,8 @@
 import { useLayoutEffect, useState } from 'preact/hooks'
-import { Select } from '../../console/web/components/form.js'
-import { linkTo } from '../../console/web/location.js'
-import type { Speed } from '../messages.js'
-import { type Engine, useEngine } from './engine.js'
+import { Select } from '../../console/web/components/form.tsx'
+import { linkTo } from '../../console/web/location.ts'
+import type { Speed } from '../messages.ts'
+import { type Engine, useEngine } from './engine.ts'
 
 const SPEEDS = [
   ['slow', 'Slow motion'],

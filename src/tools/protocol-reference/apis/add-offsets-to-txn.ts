@@ -1,5 +1,5 @@
-import { CLIENT_THROTTLING, FLEXIBLE, PRODUCER_FENCED, TRANSACTION_ABORTABLE } from '../phrases.js'
-import type { ApiTexts } from '../types.js'
+import { CLIENT_THROTTLING, FLEXIBLE, PRODUCER_FENCED, TRANSACTION_ABORTABLE } from '../phrases.ts'
+import type { ApiTexts } from '../types.ts'
 
 export const texts: ApiTexts = {
   between: 'producer → transaction coordinator',

@@ -1,5 +1,5 @@
-import { FLEXIBLE } from '../phrases.js'
-import type { ApiTexts } from '../types.js'
+import { FLEXIBLE } from '../phrases.ts'
+import type { ApiTexts } from '../types.ts'
 
 export const texts: ApiTexts = {
   between: 'admin client → controller, or any broker',

@@ -1,5 +1,5 @@
-import { OLDEST_SUPPORTED } from '../phrases.js'
-import type { ApiTexts } from '../types.js'
+import { OLDEST_SUPPORTED } from '../phrases.ts'
+import type { ApiTexts } from '../types.ts'
 
 export const texts: ApiTexts = {
   between: 'partition leader → controller',

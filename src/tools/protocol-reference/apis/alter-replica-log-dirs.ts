@@ -1,5 +1,5 @@
-import { CLIENT_THROTTLING, FLEXIBLE, OLDEST_SUPPORTED } from '../phrases.js'
-import type { ApiTexts } from '../types.js'
+import { CLIENT_THROTTLING, FLEXIBLE, OLDEST_SUPPORTED } from '../phrases.ts'
+import type { ApiTexts } from '../types.ts'
 
 export const texts: ApiTexts = {
   between: 'admin client → broker that hosts the replicas',

@@ -1,5 +1,5 @@
-import { ACL_RESOURCE_NAME, ACL_RESOURCE_TYPE, CLIENT_THROTTLING, FLEXIBLE } from '../phrases.js'
-import type { ApiTexts } from '../types.js'
+import { ACL_RESOURCE_NAME, ACL_RESOURCE_TYPE, CLIENT_THROTTLING, FLEXIBLE } from '../phrases.ts'
+import type { ApiTexts } from '../types.ts'
 
 export const texts: ApiTexts = {
   between: 'admin client → any broker or controller',

@@ -1,5 +1,5 @@
-import { CLIENT_THROTTLING, FLEXIBLE } from '../phrases.js'
-import type { ApiTexts } from '../types.js'
+import { CLIENT_THROTTLING, FLEXIBLE } from '../phrases.ts'
+import type { ApiTexts } from '../types.ts'
 
 export const texts: ApiTexts = {
   between: 'admin client → any broker; for a broker configuration, that broker',

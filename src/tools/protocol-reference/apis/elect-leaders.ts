@@ -1,5 +1,5 @@
-import { FIRST, FLEXIBLE } from '../phrases.js'
-import type { ApiTexts } from '../types.js'
+import { FIRST, FLEXIBLE } from '../phrases.ts'
+import type { ApiTexts } from '../types.ts'
 
 export const texts: ApiTexts = {
   between: 'admin client → controller, or any broker',

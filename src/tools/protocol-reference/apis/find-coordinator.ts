@@ -4,8 +4,8 @@ import {
   FLEXIBLE,
   THROTTLE_TIME,
   TRANSACTION_ABORTABLE,
-} from '../phrases.js'
-import type { ApiTexts } from '../types.js'
+} from '../phrases.ts'
+import type { ApiTexts } from '../types.ts'
 
 export const texts: ApiTexts = {
   between: 'group member or transactional producer → any broker',

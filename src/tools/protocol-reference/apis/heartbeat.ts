@@ -1,5 +1,5 @@
-import { CLIENT_THROTTLING, FIRST, FLEXIBLE, STATIC_MEMBERS, THROTTLE_TIME } from '../phrases.js'
-import type { ApiTexts } from '../types.js'
+import { CLIENT_THROTTLING, FIRST, FLEXIBLE, STATIC_MEMBERS, THROTTLE_TIME } from '../phrases.ts'
+import type { ApiTexts } from '../types.ts'
 
 export const texts: ApiTexts = {
   between: 'member → group coordinator',

@@ -1,5 +1,5 @@
-import { FIRST } from '../phrases.js'
-import type { ApiTexts } from '../types.js'
+import { FIRST } from '../phrases.ts'
+import type { ApiTexts } from '../types.ts'
 
 export const texts: ApiTexts = {
   between: 'admin client → any broker',

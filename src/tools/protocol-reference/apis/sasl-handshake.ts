@@ -1,4 +1,4 @@
-import type { ApiTexts } from '../types.js'
+import type { ApiTexts } from '../types.ts'
 
 export const texts: ApiTexts = {
   between: 'client → any node',

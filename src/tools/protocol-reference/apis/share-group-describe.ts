@@ -1,5 +1,5 @@
-import { SHARE_GROUPS } from '../phrases.js'
-import type { ApiTexts } from '../types.js'
+import { SHARE_GROUPS } from '../phrases.ts'
+import type { ApiTexts } from '../types.ts'
 
 export const texts: ApiTexts = {
   between: 'admin client → group coordinator',

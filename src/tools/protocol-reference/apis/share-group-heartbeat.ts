@@ -1,5 +1,5 @@
-import { NEXT_MEMBER_EPOCH, RACK_IF_CHANGED, SHARE_GROUPS } from '../phrases.js'
-import type { ApiTexts } from '../types.js'
+import { NEXT_MEMBER_EPOCH, RACK_IF_CHANGED, SHARE_GROUPS } from '../phrases.ts'
+import type { ApiTexts } from '../types.ts'
 
 export const texts: ApiTexts = {
   between: 'member → group coordinator',

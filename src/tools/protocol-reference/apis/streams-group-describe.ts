@@ -1,5 +1,5 @@
-import type { ApiTexts } from '../types.js'
-import { TOPOLOGY_DESCRIPTION } from './streams-group-topology-description-update.js'
+import type { ApiTexts } from '../types.ts'
+import { TOPOLOGY_DESCRIPTION } from './streams-group-topology-description-update.ts'
 
 export const texts: ApiTexts = {
   between: 'admin client → group coordinator',

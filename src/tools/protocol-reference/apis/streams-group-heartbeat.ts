@@ -1,5 +1,5 @@
-import { NEXT_MEMBER_EPOCH, RACK_IF_CHANGED } from '../phrases.js'
-import type { ApiTexts } from '../types.js'
+import { NEXT_MEMBER_EPOCH, RACK_IF_CHANGED } from '../phrases.ts'
+import type { ApiTexts } from '../types.ts'
 
 export const texts: ApiTexts = {
   between: 'Kafka Streams application → group coordinator',

@@ -1,4 +1,4 @@
-import type { ApiTexts } from '../types.js'
+import type { ApiTexts } from '../types.ts'
 
 /** The fields of a topology description, which StreamsGroupDescribe also returns. */
 export const TOPOLOGY_DESCRIPTION = {

@@ -1,5 +1,5 @@
-import { KNOWN_EPOCH, KNOWN_LEADER, KNOWN_LEADER_ADDRESS } from '../phrases.js'
-import type { ApiTexts } from '../types.js'
+import { KNOWN_EPOCH, KNOWN_LEADER, KNOWN_LEADER_ADDRESS } from '../phrases.ts'
+import type { ApiTexts } from '../types.ts'
 
 export const texts: ApiTexts = {
   between: 'controller → other voters',

@@ -1,5 +1,5 @@
-import { FLEXIBLE, OLDEST_SUPPORTED } from '../phrases.js'
-import type { ApiTexts } from '../types.js'
+import { FLEXIBLE, OLDEST_SUPPORTED } from '../phrases.ts'
+import type { ApiTexts } from '../types.ts'
 
 export const texts: ApiTexts = {
   between: 'transaction coordinator → partition leader',

@@ -1,4 +1,4 @@
-import type { ErrorTexts } from '../types.js'
+import type { ErrorTexts } from '../types.ts'
 
 /** Errors that are not specific to one kind of request. */
 export const requests = {

@@ -1,4 +1,4 @@
-import type { ErrorTexts } from '../types.js'
+import type { ErrorTexts } from '../types.ts'
 
 /** Errors of transactions. */
 export const transactions = {

@@ -1,48 +1,48 @@
-import { encodeRequestFrame, encodeResponseFrame } from '../../../protocol/codec/headers.js'
-import { encodeToBuffer } from '../../../protocol/codec/index.js'
+import { encodeRequestFrame, encodeResponseFrame } from '../../../protocol/codec/headers.ts'
+import { encodeToBuffer } from '../../../protocol/codec/index.ts'
 import {
   AlterPartitionRequest,
   AlterPartitionResponse,
-} from '../../../protocol/schema/alter-partition.js'
+} from '../../../protocol/schema/alter-partition.ts'
 import {
   AssignReplicasToDirsRequest,
   AssignReplicasToDirsResponse,
-} from '../../../protocol/schema/assign-replicas-to-dirs.js'
+} from '../../../protocol/schema/assign-replicas-to-dirs.ts'
 import {
   BrokerHeartbeatRequest,
   BrokerHeartbeatResponse,
-} from '../../../protocol/schema/broker-heartbeat.js'
+} from '../../../protocol/schema/broker-heartbeat.ts'
 import {
   BrokerRegistrationRequest,
   BrokerRegistrationResponse,
-} from '../../../protocol/schema/broker-registration.js'
+} from '../../../protocol/schema/broker-registration.ts'
 import {
   ControllerRegistrationRequest,
   ControllerRegistrationResponse,
-} from '../../../protocol/schema/controller-registration.js'
+} from '../../../protocol/schema/controller-registration.ts'
 import {
   DeleteTopicsRequest,
   DeleteTopicsResponse,
-} from '../../../protocol/schema/delete-topics.js'
+} from '../../../protocol/schema/delete-topics.ts'
 import {
   DescribeClusterRequest,
   DescribeClusterResponse,
-} from '../../../protocol/schema/describe-cluster.js'
-import { EnvelopeRequest, EnvelopeResponse } from '../../../protocol/schema/envelope.js'
-import { DefaultPrincipalData } from '../../../protocol/schema/principal.js'
+} from '../../../protocol/schema/describe-cluster.ts'
+import { EnvelopeRequest, EnvelopeResponse } from '../../../protocol/schema/envelope.ts'
+import { DefaultPrincipalData } from '../../../protocol/schema/principal.ts'
 import {
   UnregisterBrokerRequest,
   UnregisterBrokerResponse,
-} from '../../../protocol/schema/unregister-broker.js'
+} from '../../../protocol/schema/unregister-broker.ts'
 import {
   UnregisterControllerRequest,
   UnregisterControllerResponse,
-} from '../../../protocol/schema/unregister-controller.js'
+} from '../../../protocol/schema/unregister-controller.ts'
 import {
   UpdateFeaturesRequest,
   UpdateFeaturesResponse,
-} from '../../../protocol/schema/update-features.js'
-import { type Examples, example } from './example.js'
+} from '../../../protocol/schema/update-features.ts'
+import { type Examples, example } from './example.ts'
 import {
   CLUSTER,
   controllerListenerOf,
@@ -50,7 +50,7 @@ import {
   INCARNATION,
   listenerOf,
   ORDERS,
-} from './scenario.js'
+} from './scenario.ts'
 
 const broker = { brokerId: 2, brokerEpoch: 118 }
 const fine = { errorCode: 0, errorMessage: null }

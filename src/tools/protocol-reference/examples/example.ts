@@ -1,6 +1,6 @@
-import type { ApiName } from '../../../protocol/api-keys.js'
-import { encodeRequestFrame, encodeResponseFrame } from '../../../protocol/codec/headers.js'
-import type { Message } from '../../../protocol/codec/index.js'
+import type { ApiName } from '../../../protocol/api-keys.ts'
+import { encodeRequestFrame, encodeResponseFrame } from '../../../protocol/codec/headers.ts'
+import type { Message } from '../../../protocol/codec/index.ts'
 
 /**
  * An example request and response in the latest version that Kafka advertises, as complete frames

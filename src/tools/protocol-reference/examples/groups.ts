@@ -1,44 +1,44 @@
-import { encodeToBuffer } from '../../../protocol/codec/index.js'
+import { encodeToBuffer } from '../../../protocol/codec/index.ts'
 import {
   ConsumerGroupDescribeRequest,
   ConsumerGroupDescribeResponse,
-} from '../../../protocol/schema/consumer-group-describe.js'
+} from '../../../protocol/schema/consumer-group-describe.ts'
 import {
   ConsumerGroupHeartbeatRequest,
   ConsumerGroupHeartbeatResponse,
-} from '../../../protocol/schema/consumer-group-heartbeat.js'
+} from '../../../protocol/schema/consumer-group-heartbeat.ts'
 import {
   ConsumerProtocolAssignment,
   ConsumerProtocolSubscription,
-} from '../../../protocol/schema/consumer-protocol.js'
+} from '../../../protocol/schema/consumer-protocol.ts'
 import {
   DeleteGroupsRequest,
   DeleteGroupsResponse,
-} from '../../../protocol/schema/delete-groups.js'
+} from '../../../protocol/schema/delete-groups.ts'
 import {
   DescribeGroupsRequest,
   DescribeGroupsResponse,
-} from '../../../protocol/schema/describe-groups.js'
+} from '../../../protocol/schema/describe-groups.ts'
 import {
   FindCoordinatorRequest,
   FindCoordinatorResponse,
-} from '../../../protocol/schema/find-coordinator.js'
-import { HeartbeatRequest, HeartbeatResponse } from '../../../protocol/schema/heartbeat.js'
-import { JoinGroupRequest, JoinGroupResponse } from '../../../protocol/schema/join-group.js'
-import { LeaveGroupRequest, LeaveGroupResponse } from '../../../protocol/schema/leave-group.js'
-import { ListGroupsRequest, ListGroupsResponse } from '../../../protocol/schema/list-groups.js'
+} from '../../../protocol/schema/find-coordinator.ts'
+import { HeartbeatRequest, HeartbeatResponse } from '../../../protocol/schema/heartbeat.ts'
+import { JoinGroupRequest, JoinGroupResponse } from '../../../protocol/schema/join-group.ts'
+import { LeaveGroupRequest, LeaveGroupResponse } from '../../../protocol/schema/leave-group.ts'
+import { ListGroupsRequest, ListGroupsResponse } from '../../../protocol/schema/list-groups.ts'
 import {
   OffsetCommitRequest,
   OffsetCommitResponse,
-} from '../../../protocol/schema/offset-commit.js'
+} from '../../../protocol/schema/offset-commit.ts'
 import {
   OffsetDeleteRequest,
   OffsetDeleteResponse,
-} from '../../../protocol/schema/offset-delete.js'
-import { OffsetFetchRequest, OffsetFetchResponse } from '../../../protocol/schema/offset-fetch.js'
-import { SyncGroupRequest, SyncGroupResponse } from '../../../protocol/schema/sync-group.js'
-import { type Examples, example } from './example.js'
-import { CLASSIC_MEMBER, MEMBER, ORDERS } from './scenario.js'
+} from '../../../protocol/schema/offset-delete.ts'
+import { OffsetFetchRequest, OffsetFetchResponse } from '../../../protocol/schema/offset-fetch.ts'
+import { SyncGroupRequest, SyncGroupResponse } from '../../../protocol/schema/sync-group.ts'
+import { type Examples, example } from './example.ts'
+import { CLASSIC_MEMBER, MEMBER, ORDERS } from './scenario.ts'
 
 const subscription = encodeToBuffer(ConsumerProtocolSubscription, 1, {
   topics: ['orders'],

@@ -1,33 +1,33 @@
 import {
   AddRaftVoterRequest,
   AddRaftVoterResponse,
-} from '../../../protocol/schema/add-raft-voter.js'
+} from '../../../protocol/schema/add-raft-voter.ts'
 import {
   BeginQuorumEpochRequest,
   BeginQuorumEpochResponse,
-} from '../../../protocol/schema/begin-quorum-epoch.js'
+} from '../../../protocol/schema/begin-quorum-epoch.ts'
 import {
   DescribeQuorumRequest,
   DescribeQuorumResponse,
-} from '../../../protocol/schema/describe-quorum.js'
+} from '../../../protocol/schema/describe-quorum.ts'
 import {
   EndQuorumEpochRequest,
   EndQuorumEpochResponse,
-} from '../../../protocol/schema/end-quorum-epoch.js'
+} from '../../../protocol/schema/end-quorum-epoch.ts'
 import {
   FetchSnapshotRequest,
   FetchSnapshotResponse,
-} from '../../../protocol/schema/fetch-snapshot.js'
+} from '../../../protocol/schema/fetch-snapshot.ts'
 import {
   RemoveRaftVoterRequest,
   RemoveRaftVoterResponse,
-} from '../../../protocol/schema/remove-raft-voter.js'
+} from '../../../protocol/schema/remove-raft-voter.ts'
 import {
   UpdateRaftVoterRequest,
   UpdateRaftVoterResponse,
-} from '../../../protocol/schema/update-raft-voter.js'
-import { VoteRequest, VoteResponse } from '../../../protocol/schema/vote.js'
-import { type Examples, example } from './example.js'
+} from '../../../protocol/schema/update-raft-voter.ts'
+import { VoteRequest, VoteResponse } from '../../../protocol/schema/vote.ts'
+import { type Examples, example } from './example.ts'
 import {
   CLUSTER,
   controllerListenerOf,
@@ -35,7 +35,7 @@ import {
   DIRECTORY_2,
   DIRECTORY_3,
   NOON,
-} from './scenario.js'
+} from './scenario.ts'
 
 const log = '__cluster_metadata'
 /** Node 3 leads in epoch 9. */

@@ -1,19 +1,19 @@
-import { buildBatch } from '../../../protocol/records/builder.js'
-import { ApiVersionsRequest, ApiVersionsResponse } from '../../../protocol/schema/api-versions.js'
+import { buildBatch } from '../../../protocol/records/builder.ts'
+import { ApiVersionsRequest, ApiVersionsResponse } from '../../../protocol/schema/api-versions.ts'
 import {
   DeleteRecordsRequest,
   DeleteRecordsResponse,
-} from '../../../protocol/schema/delete-records.js'
-import { FetchRequest, FetchResponse } from '../../../protocol/schema/fetch.js'
-import { ListOffsetsRequest, ListOffsetsResponse } from '../../../protocol/schema/list-offsets.js'
-import { MetadataRequest, MetadataResponse } from '../../../protocol/schema/metadata.js'
+} from '../../../protocol/schema/delete-records.ts'
+import { FetchRequest, FetchResponse } from '../../../protocol/schema/fetch.ts'
+import { ListOffsetsRequest, ListOffsetsResponse } from '../../../protocol/schema/list-offsets.ts'
+import { MetadataRequest, MetadataResponse } from '../../../protocol/schema/metadata.ts'
 import {
   OffsetForLeaderEpochRequest,
   OffsetForLeaderEpochResponse,
-} from '../../../protocol/schema/offset-for-leader-epoch.js'
-import { ProduceRequest, ProduceResponse } from '../../../protocol/schema/produce.js'
-import { type Examples, example } from './example.js'
-import { CLUSTER, NOON, ORDERS } from './scenario.js'
+} from '../../../protocol/schema/offset-for-leader-epoch.ts'
+import { ProduceRequest, ProduceResponse } from '../../../protocol/schema/produce.ts'
+import { type Examples, example } from './example.ts'
+import { CLUSTER, NOON, ORDERS } from './scenario.ts'
 
 const records = [{ key: Buffer.from('ann'), value: Buffer.from('{"book":"Emma"}') }]
 const sent = buildBatch({ records, timestamp: NOON })

@@ -1,51 +1,51 @@
 import {
   AlterClientQuotasRequest,
   AlterClientQuotasResponse,
-} from '../../../protocol/schema/alter-client-quotas.js'
+} from '../../../protocol/schema/alter-client-quotas.ts'
 import {
   AlterUserScramCredentialsRequest,
   AlterUserScramCredentialsResponse,
-} from '../../../protocol/schema/alter-user-scram-credentials.js'
-import { CreateAclsRequest, CreateAclsResponse } from '../../../protocol/schema/create-acls.js'
+} from '../../../protocol/schema/alter-user-scram-credentials.ts'
+import { CreateAclsRequest, CreateAclsResponse } from '../../../protocol/schema/create-acls.ts'
 import {
   CreateDelegationTokenRequest,
   CreateDelegationTokenResponse,
-} from '../../../protocol/schema/create-delegation-token.js'
-import { DeleteAclsRequest, DeleteAclsResponse } from '../../../protocol/schema/delete-acls.js'
+} from '../../../protocol/schema/create-delegation-token.ts'
+import { DeleteAclsRequest, DeleteAclsResponse } from '../../../protocol/schema/delete-acls.ts'
 import {
   DescribeAclsRequest,
   DescribeAclsResponse,
-} from '../../../protocol/schema/describe-acls.js'
+} from '../../../protocol/schema/describe-acls.ts'
 import {
   DescribeClientQuotasRequest,
   DescribeClientQuotasResponse,
-} from '../../../protocol/schema/describe-client-quotas.js'
+} from '../../../protocol/schema/describe-client-quotas.ts'
 import {
   DescribeDelegationTokenRequest,
   DescribeDelegationTokenResponse,
-} from '../../../protocol/schema/describe-delegation-token.js'
+} from '../../../protocol/schema/describe-delegation-token.ts'
 import {
   DescribeUserScramCredentialsRequest,
   DescribeUserScramCredentialsResponse,
-} from '../../../protocol/schema/describe-user-scram-credentials.js'
+} from '../../../protocol/schema/describe-user-scram-credentials.ts'
 import {
   ExpireDelegationTokenRequest,
   ExpireDelegationTokenResponse,
-} from '../../../protocol/schema/expire-delegation-token.js'
+} from '../../../protocol/schema/expire-delegation-token.ts'
 import {
   RenewDelegationTokenRequest,
   RenewDelegationTokenResponse,
-} from '../../../protocol/schema/renew-delegation-token.js'
+} from '../../../protocol/schema/renew-delegation-token.ts'
 import {
   SaslAuthenticateRequest,
   SaslAuthenticateResponse,
-} from '../../../protocol/schema/sasl-authenticate.js'
+} from '../../../protocol/schema/sasl-authenticate.ts'
 import {
   SaslHandshakeRequest,
   SaslHandshakeResponse,
-} from '../../../protocol/schema/sasl-handshake.js'
-import { type Examples, example } from './example.js'
-import { HOUR, NOON } from './scenario.js'
+} from '../../../protocol/schema/sasl-handshake.ts'
+import { type Examples, example } from './example.ts'
+import { HOUR, NOON } from './scenario.ts'
 
 const mayRead = { principal: 'User:ann', host: '*', operation: 3, permissionType: 3 }
 const orders = { resourceType: 2, resourceName: 'orders' }

@@ -1,28 +1,28 @@
 import {
   AlterConfigsRequest,
   AlterConfigsResponse,
-} from '../../../protocol/schema/alter-configs.js'
+} from '../../../protocol/schema/alter-configs.ts'
 import {
   DescribeConfigsRequest,
   DescribeConfigsResponse,
-} from '../../../protocol/schema/describe-configs.js'
+} from '../../../protocol/schema/describe-configs.ts'
 import {
   GetTelemetrySubscriptionsRequest,
   GetTelemetrySubscriptionsResponse,
-} from '../../../protocol/schema/get-telemetry-subscriptions.js'
+} from '../../../protocol/schema/get-telemetry-subscriptions.ts'
 import {
   IncrementalAlterConfigsRequest,
   IncrementalAlterConfigsResponse,
-} from '../../../protocol/schema/incremental-alter-configs.js'
+} from '../../../protocol/schema/incremental-alter-configs.ts'
 import {
   ListConfigResourcesRequest,
   ListConfigResourcesResponse,
-} from '../../../protocol/schema/list-config-resources.js'
+} from '../../../protocol/schema/list-config-resources.ts'
 import {
   PushTelemetryRequest,
   PushTelemetryResponse,
-} from '../../../protocol/schema/push-telemetry.js'
-import { type Examples, example } from './example.js'
+} from '../../../protocol/schema/push-telemetry.ts'
+import { type Examples, example } from './example.ts'
 
 const orders = { resourceType: 2, resourceName: 'orders' }
 const fine = { errorCode: 0, errorMessage: null }

@@ -1,31 +1,31 @@
-import { buildBatch } from '../../../protocol/records/builder.js'
+import { buildBatch } from '../../../protocol/records/builder.ts'
 import {
   AlterShareGroupOffsetsRequest,
   AlterShareGroupOffsetsResponse,
-} from '../../../protocol/schema/alter-share-group-offsets.js'
+} from '../../../protocol/schema/alter-share-group-offsets.ts'
 import {
   DeleteShareGroupOffsetsRequest,
   DeleteShareGroupOffsetsResponse,
-} from '../../../protocol/schema/delete-share-group-offsets.js'
+} from '../../../protocol/schema/delete-share-group-offsets.ts'
 import {
   DescribeShareGroupOffsetsRequest,
   DescribeShareGroupOffsetsResponse,
-} from '../../../protocol/schema/describe-share-group-offsets.js'
+} from '../../../protocol/schema/describe-share-group-offsets.ts'
 import {
   ShareAcknowledgeRequest,
   ShareAcknowledgeResponse,
-} from '../../../protocol/schema/share-acknowledge.js'
-import { ShareFetchRequest, ShareFetchResponse } from '../../../protocol/schema/share-fetch.js'
+} from '../../../protocol/schema/share-acknowledge.ts'
+import { ShareFetchRequest, ShareFetchResponse } from '../../../protocol/schema/share-fetch.ts'
 import {
   ShareGroupDescribeRequest,
   ShareGroupDescribeResponse,
-} from '../../../protocol/schema/share-group-describe.js'
+} from '../../../protocol/schema/share-group-describe.ts'
 import {
   ShareGroupHeartbeatRequest,
   ShareGroupHeartbeatResponse,
-} from '../../../protocol/schema/share-group-heartbeat.js'
-import { type Examples, example } from './example.js'
-import { MEMBER, NOON, ORDERS } from './scenario.js'
+} from '../../../protocol/schema/share-group-heartbeat.ts'
+import { type Examples, example } from './example.ts'
+import { MEMBER, NOON, ORDERS } from './scenario.ts'
 
 const member = { groupId: 'billing', memberId: MEMBER }
 const fine = { errorCode: 0, errorMessage: null }

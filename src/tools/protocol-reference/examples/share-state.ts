@@ -1,25 +1,25 @@
 import {
   DeleteShareGroupStateRequest,
   DeleteShareGroupStateResponse,
-} from '../../../protocol/schema/delete-share-group-state.js'
+} from '../../../protocol/schema/delete-share-group-state.ts'
 import {
   InitializeShareGroupStateRequest,
   InitializeShareGroupStateResponse,
-} from '../../../protocol/schema/initialize-share-group-state.js'
+} from '../../../protocol/schema/initialize-share-group-state.ts'
 import {
   ReadShareGroupStateRequest,
   ReadShareGroupStateResponse,
-} from '../../../protocol/schema/read-share-group-state.js'
+} from '../../../protocol/schema/read-share-group-state.ts'
 import {
   ReadShareGroupStateSummaryRequest,
   ReadShareGroupStateSummaryResponse,
-} from '../../../protocol/schema/read-share-group-state-summary.js'
+} from '../../../protocol/schema/read-share-group-state-summary.ts'
 import {
   WriteShareGroupStateRequest,
   WriteShareGroupStateResponse,
-} from '../../../protocol/schema/write-share-group-state.js'
-import { type Examples, example } from './example.js'
-import { ORDERS } from './scenario.js'
+} from '../../../protocol/schema/write-share-group-state.ts'
+import { type Examples, example } from './example.ts'
+import { ORDERS } from './scenario.ts'
 
 /** A message about the first partition of the orders. */
 const orders = <P>(partition: P) => [

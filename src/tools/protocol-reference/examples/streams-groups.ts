@@ -1,17 +1,17 @@
 import {
   StreamsGroupDescribeRequest,
   StreamsGroupDescribeResponse,
-} from '../../../protocol/schema/streams-group-describe.js'
+} from '../../../protocol/schema/streams-group-describe.ts'
 import {
   StreamsGroupHeartbeatRequest,
   StreamsGroupHeartbeatResponse,
-} from '../../../protocol/schema/streams-group-heartbeat.js'
+} from '../../../protocol/schema/streams-group-heartbeat.ts'
 import {
   StreamsGroupTopologyDescriptionUpdateRequest,
   StreamsGroupTopologyDescriptionUpdateResponse,
-} from '../../../protocol/schema/streams-group-topology-description-update.js'
-import { type Examples, example } from './example.js'
-import { MEMBER } from './scenario.js'
+} from '../../../protocol/schema/streams-group-topology-description-update.ts'
+import { type Examples, example } from './example.ts'
+import { MEMBER } from './scenario.ts'
 
 const fine = { errorCode: 0, errorMessage: null }
 const PROCESS = '9b1f6c52-7d0e-4f3a-8a65-1c2d3e4f5a6b'

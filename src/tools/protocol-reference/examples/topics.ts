@@ -1,41 +1,41 @@
 import {
   AlterPartitionReassignmentsRequest,
   AlterPartitionReassignmentsResponse,
-} from '../../../protocol/schema/alter-partition-reassignments.js'
+} from '../../../protocol/schema/alter-partition-reassignments.ts'
 import {
   AlterReplicaLogDirsRequest,
   AlterReplicaLogDirsResponse,
-} from '../../../protocol/schema/alter-replica-log-dirs.js'
+} from '../../../protocol/schema/alter-replica-log-dirs.ts'
 import {
   CreatePartitionsRequest,
   CreatePartitionsResponse,
-} from '../../../protocol/schema/create-partitions.js'
+} from '../../../protocol/schema/create-partitions.ts'
 import {
   CreateTopicsRequest,
   CreateTopicsResponse,
-} from '../../../protocol/schema/create-topics.js'
+} from '../../../protocol/schema/create-topics.ts'
 import {
   DeleteTopicsRequest,
   DeleteTopicsResponse,
-} from '../../../protocol/schema/delete-topics.js'
+} from '../../../protocol/schema/delete-topics.ts'
 import {
   DescribeLogDirsRequest,
   DescribeLogDirsResponse,
-} from '../../../protocol/schema/describe-log-dirs.js'
+} from '../../../protocol/schema/describe-log-dirs.ts'
 import {
   DescribeTopicPartitionsRequest,
   DescribeTopicPartitionsResponse,
-} from '../../../protocol/schema/describe-topic-partitions.js'
+} from '../../../protocol/schema/describe-topic-partitions.ts'
 import {
   ElectLeadersRequest,
   ElectLeadersResponse,
-} from '../../../protocol/schema/elect-leaders.js'
+} from '../../../protocol/schema/elect-leaders.ts'
 import {
   ListPartitionReassignmentsRequest,
   ListPartitionReassignmentsResponse,
-} from '../../../protocol/schema/list-partition-reassignments.js'
-import { type Examples, example } from './example.js'
-import { ORDERS } from './scenario.js'
+} from '../../../protocol/schema/list-partition-reassignments.ts'
+import { type Examples, example } from './example.ts'
+import { ORDERS } from './scenario.ts'
 
 export const topicExamples: Examples = {
   CreateTopics: example(

@@ -1,42 +1,42 @@
 import {
   AddOffsetsToTxnRequest,
   AddOffsetsToTxnResponse,
-} from '../../../protocol/schema/add-offsets-to-txn.js'
+} from '../../../protocol/schema/add-offsets-to-txn.ts'
 import {
   AddPartitionsToTxnRequest,
   AddPartitionsToTxnResponse,
-} from '../../../protocol/schema/add-partitions-to-txn.js'
+} from '../../../protocol/schema/add-partitions-to-txn.ts'
 import {
   AllocateProducerIdsRequest,
   AllocateProducerIdsResponse,
-} from '../../../protocol/schema/allocate-producer-ids.js'
+} from '../../../protocol/schema/allocate-producer-ids.ts'
 import {
   DescribeProducersRequest,
   DescribeProducersResponse,
-} from '../../../protocol/schema/describe-producers.js'
+} from '../../../protocol/schema/describe-producers.ts'
 import {
   DescribeTransactionsRequest,
   DescribeTransactionsResponse,
-} from '../../../protocol/schema/describe-transactions.js'
-import { EndTxnRequest, EndTxnResponse } from '../../../protocol/schema/end-txn.js'
+} from '../../../protocol/schema/describe-transactions.ts'
+import { EndTxnRequest, EndTxnResponse } from '../../../protocol/schema/end-txn.ts'
 import {
   InitProducerIdRequest,
   InitProducerIdResponse,
-} from '../../../protocol/schema/init-producer-id.js'
+} from '../../../protocol/schema/init-producer-id.ts'
 import {
   ListTransactionsRequest,
   ListTransactionsResponse,
-} from '../../../protocol/schema/list-transactions.js'
+} from '../../../protocol/schema/list-transactions.ts'
 import {
   TxnOffsetCommitRequest,
   TxnOffsetCommitResponse,
-} from '../../../protocol/schema/txn-offset-commit.js'
+} from '../../../protocol/schema/txn-offset-commit.ts'
 import {
   WriteTxnMarkersRequest,
   WriteTxnMarkersResponse,
-} from '../../../protocol/schema/write-txn-markers.js'
-import { type Examples, example } from './example.js'
-import { CLASSIC_MEMBER, NOON, PAYMENTS, PRODUCER } from './scenario.js'
+} from '../../../protocol/schema/write-txn-markers.ts'
+import { type Examples, example } from './example.ts'
+import { CLASSIC_MEMBER, NOON, PAYMENTS, PRODUCER } from './scenario.ts'
 
 const transaction = { transactionalId: PAYMENTS, ...PRODUCER }
 

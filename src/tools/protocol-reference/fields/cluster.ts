@@ -1,4 +1,4 @@
-import type { FieldTexts } from '../types.js'
+import type { FieldTexts } from '../types.ts'
 
 /** Fields of controller and quorum APIs. */
 export const cluster: FieldTexts = {

@@ -1,4 +1,4 @@
-import type { FieldTexts } from '../types.js'
+import type { FieldTexts } from '../types.ts'
 
 /** Fields that have the same meaning in many APIs. */
 export const common: FieldTexts = {

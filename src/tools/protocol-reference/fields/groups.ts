@@ -1,4 +1,4 @@
-import type { FieldTexts } from '../types.js'
+import type { FieldTexts } from '../types.ts'
 
 /** Fields of classic, consumer, share and streams groups. */
 export const groups: FieldTexts = {

@@ -1,4 +1,4 @@
-import type { FieldTexts } from '../types.js'
+import type { FieldTexts } from '../types.ts'
 
 /** Fields of ACLs, delegation tokens, quotas and configs. */
 export const security: FieldTexts = {

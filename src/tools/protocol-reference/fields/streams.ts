@@ -1,4 +1,4 @@
-import type { FieldTexts } from '../types.js'
+import type { FieldTexts } from '../types.ts'
 
 /** Fields of streams groups, which Kafka Streams applications use. */
 export const streams: FieldTexts = {

@@ -1,4 +1,4 @@
-import type { MessageTexts } from '../types.js'
+import type { MessageTexts } from '../types.ts'
 
 /** Headers, control records, and other data that is encoded with the protocol's types. */
 export const formats: MessageTexts = {

@@ -1,4 +1,4 @@
-import type { MessageTexts } from '../types.js'
+import type { MessageTexts } from '../types.ts'
 
 /**
  * Keys and values of the records in `__consumer_offsets`, `__transaction_state` and

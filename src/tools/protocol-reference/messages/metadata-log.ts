@@ -1,4 +1,4 @@
-import type { MessageTexts } from '../types.js'
+import type { MessageTexts } from '../types.ts'
 
 /** Records of the metadata log, `__cluster_metadata`, which define the state of the cluster. */
 export const metadataLog: MessageTexts = {

@@ -1,4 +1,4 @@
-import type { MessageTexts } from '../types.js'
+import type { MessageTexts } from '../types.ts'
 
 /** The record formats, which are the same in requests, responses and log files. */
 export const recordBatches: MessageTexts = {

@@ -1,4 +1,4 @@
-import type { RuleChapter } from '../types.js'
+import type { RuleChapter } from '../types.ts'
 
 export const fetching: RuleChapter = {
   title: 'Fetching',

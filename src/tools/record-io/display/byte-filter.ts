@@ -1,14 +1,14 @@
 // Rejects records on their bytes, by searching the text of a whole batch. A rejection is certain: the full filter
 // would neither match the record, nor report anything about it.
 
-import type { RecordSpan, SkipRecord } from '../../../protocol/records/record.js'
-import { unicodeEscape } from '../../../util/bidi.js'
-import { type Json, JsonNumber } from '../../../util/json.js'
+import type { RecordSpan, SkipRecord } from '../../../protocol/records/record.ts'
+import { unicodeEscape } from '../../../util/bidi.ts'
+import { type Json, JsonNumber } from '../../../util/json.ts'
 import {
   mayStartWithSchemaId,
   SCHEMA_HEADER_SUFFIX,
-} from '../../schema-registry/decoding/framing.js'
-import { lastName } from '../json/json-path.js'
+} from '../../schema-registry/decoding/framing.ts'
+import { lastName } from '../json/json-path.ts'
 import {
   type Condition,
   comparesWithNull,
@@ -16,8 +16,8 @@ import {
   fieldProbe,
   operandOf,
   type TypeMismatches,
-} from './record-filter.js'
-import { binaryBytes } from './record-texts.js'
+} from './record-filter.ts'
+import { binaryBytes } from './record-texts.ts'
 
 /** A larger batch is not copied into a string. */
 const MAX_BATCH_BYTES = 32 * 1024 * 1024
@@ -173,8 +173,11 @@ function scalarAt(text: string, at: number): Json | undefined {
 /** Remembers the result of a search, for the following records of the batch. */
 class Lookahead {
   #next = -1
+  private readonly search: Search
 
-  constructor(private readonly search: Search) {}
+  constructor(search: Search) {
+    this.search = search
+  }
 
   reset(): void {
     this.#next = -1

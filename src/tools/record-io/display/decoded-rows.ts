@@ -1,10 +1,10 @@
-import type { Logger } from '../../../env/logger.js'
-import { type DecodedData, decodedData } from '../../schema-registry/decoding/decoder.js'
-import { type EncodedData, encodedData } from '../../schema-registry/decoding/framing.js'
-import type { SchemaRegistry } from '../../schema-registry/registry.js'
-import { RegistryError } from '../../schema-registry/registry-error.js'
-import { type MessageRow, messageRow, type StoredRecord } from './message-row.js'
-import { type DecodedParts, partsOf, type RecordData } from './record-filter.js'
+import type { Logger } from '../../../env/logger.ts'
+import { type DecodedData, decodedData } from '../../schema-registry/decoding/decoder.ts'
+import { type EncodedData, encodedData } from '../../schema-registry/decoding/framing.ts'
+import type { SchemaRegistry } from '../../schema-registry/registry.ts'
+import { RegistryError } from '../../schema-registry/registry-error.ts'
+import { type MessageRow, messageRow, type StoredRecord } from './message-row.ts'
+import { type DecodedParts, partsOf, type RecordData } from './record-filter.ts'
 
 const PARTS = ['key', 'value'] as const
 

@@ -1,8 +1,8 @@
-import { isUtf8 } from '../../../env/values.js'
-import { readableJson } from '../../../util/json-escapes.js'
-import { exceedsValues } from '../../../util/json-size.js'
-import type { DecodedData } from '../../schema-registry/decoding/decoder.js'
-import { binaryText, type FormText } from './record-texts.js'
+import { isUtf8 } from '../../../env/values.ts'
+import { readableJson } from '../../../util/json-escapes.ts'
+import { exceedsValues } from '../../../util/json-size.ts'
+import type { DecodedData } from '../../schema-registry/decoding/decoder.ts'
+import { binaryText, type FormText } from './record-texts.ts'
 
 /** A key, value or header value, prepared for display. */
 export interface DisplayBytes {

@@ -1,18 +1,18 @@
 /** Writes the lines of an export. */
-import { jsonFitsHeap } from '../../../env/process/json-memory.js'
-import { isUtf8 } from '../../../env/values.js'
-import { CompressionType, compressionType } from '../../../protocol/records/index.js'
-import { GrowingBuffer } from '../../../util/growing-buffer.js'
-import { parseJson } from '../../../util/json.js'
-import { JsonScanner } from '../json/json-scanner.js'
-import { appendAsciiString } from '../json/json-string.js'
-import { type SchemaCollector, type SchemaUse, schemaUses } from '../schemas/exported-schemas.js'
-import { EXACT_JSON, orderedHeaders } from '../values/exact-records.js'
-import type { SeedValue } from '../values/seed-value.js'
-import type { RecordContent } from '../write/packed-records.js'
-import { sizeBound } from '../write/produce-records.js'
-import { MAX_BATCH_BYTES } from '../write/topic-writer.js'
-import type { StoredRecord } from './message-row.js'
+import { jsonFitsHeap } from '../../../env/process/json-memory.ts'
+import { isUtf8 } from '../../../env/values.ts'
+import { CompressionType, compressionType } from '../../../protocol/records/index.ts'
+import { GrowingBuffer } from '../../../util/growing-buffer.ts'
+import { parseJson } from '../../../util/json.ts'
+import { JsonScanner } from '../json/json-scanner.ts'
+import { appendAsciiString } from '../json/json-string.ts'
+import { type SchemaCollector, type SchemaUse, schemaUses } from '../schemas/exported-schemas.ts'
+import { EXACT_JSON, orderedHeaders } from '../values/exact-records.ts'
+import type { SeedValue } from '../values/seed-value.ts'
+import type { RecordContent } from '../write/packed-records.ts'
+import { sizeBound } from '../write/produce-records.ts'
+import { MAX_BATCH_BYTES } from '../write/topic-writer.ts'
+import type { StoredRecord } from './message-row.ts'
 
 const PARTITION = Buffer.from('{"partition":')
 const KEY = Buffer.from(',"key":')
@@ -65,13 +65,20 @@ export class ExportLines {
   readonly #waiting: ExportedLine[] = []
   #count = 0
   #isFirst = true
+  private readonly collector: SchemaCollector | undefined
+  private readonly partitionCount: number
+  private readonly write: (lines: Buffer, count: number) => Promise<void>
 
   /** @param write receives whole lines and their number. The bytes are valid until it resolves. */
   constructor(
-    private readonly collector: SchemaCollector | undefined,
-    private readonly partitionCount: number,
-    private readonly write: (lines: Buffer, count: number) => Promise<void>,
-  ) {}
+    collector: SchemaCollector | undefined,
+    partitionCount: number,
+    write: (lines: Buffer, count: number) => Promise<void>,
+  ) {
+    this.collector = collector
+    this.partitionCount = partitionCount
+    this.write = write
+  }
 
   /** Has the parameters of {@link recordLine}. */
   add(

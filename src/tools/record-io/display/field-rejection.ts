@@ -1,7 +1,7 @@
-import type { Json } from '../../../util/json.js'
-import { withoutBranchName } from '../../schema-registry/decoding/typed-json.js'
-import { splitPath } from '../json/json-path.js'
-import { type Condition, fieldLabel, fieldProbe, type TypeMismatches } from './record-filter.js'
+import type { Json } from '../../../util/json.ts'
+import { withoutBranchName } from '../../schema-registry/decoding/typed-json.ts'
+import { splitPath } from '../json/json-path.ts'
+import { type Condition, fieldLabel, fieldProbe, type TypeMismatches } from './record-filter.ts'
 
 /** A test that rules out a record by one top-level field of its decoded value. */
 export interface FieldRejection {

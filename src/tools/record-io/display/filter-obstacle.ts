@@ -1,11 +1,11 @@
-import { encodedData, hasSizeOfLong } from '../../schema-registry/decoding/framing.js'
+import { encodedData, hasSizeOfLong } from '../../schema-registry/decoding/framing.ts'
 import {
   type Condition,
   type DecodedParts,
   type RecordData,
   type RecordFilter,
   recordFilter,
-} from './record-filter.js'
+} from './record-filter.ts'
 
 /** Returns the decoding problem that makes a filter's result for a record unreliable, if any. */
 export type FindObstacle = (

@@ -1,7 +1,7 @@
-import { type RecordSpan, spanRecord } from '../../../protocol/records/record.js'
-import type { TopicPartition } from '../../../protocol/topic-partition.js'
-import type { GrowingBuffer } from '../../../util/growing-buffer.js'
-import type { RecordData } from './record-filter.js'
+import { type RecordSpan, spanRecord } from '../../../protocol/records/record.ts'
+import type { TopicPartition } from '../../../protocol/topic-partition.ts'
+import type { GrowingBuffer } from '../../../util/growing-buffer.ts'
+import type { RecordData } from './record-filter.ts'
 
 const EMPTY = Buffer.alloc(0)
 const NULL_LENGTH = -1

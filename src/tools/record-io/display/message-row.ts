@@ -10,8 +10,8 @@ import {
   producerId,
   TimestampType,
   timestampType,
-} from '../../../protocol/records/index.js'
-import { type DisplayBytes, displayBytes } from './display-bytes.js'
+} from '../../../protocol/records/index.ts'
+import { type DisplayBytes, displayBytes } from './display-bytes.ts'
 
 export type TransactionState = 'open' | 'committed' | 'aborted'
 

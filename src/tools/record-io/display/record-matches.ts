@@ -1,7 +1,7 @@
 // Reports which part of a record has matched a filter.
 
-import { compileRe2 } from '../../../protocol/java/re2.js'
-import { textOf } from '../values/operand.js'
+import { compileRe2 } from '../../../protocol/java/re2.ts'
+import { textOf } from '../values/operand.ts'
 import {
   type Condition,
   type DecodedParts,
@@ -10,8 +10,8 @@ import {
   type RecordFilter,
   recordFilter,
   textFinder,
-} from './record-filter.js'
-import { type FormText, type TextForm, textsOf } from './record-texts.js'
+} from './record-filter.ts'
+import { type FormText, type TextForm, textsOf } from './record-texts.ts'
 
 /** The number of characters that an excerpt has on each side of the match, and of the match itself. */
 const CONTEXT = 20

@@ -7,8 +7,8 @@ import {
   JsonError,
   JsonNumber,
   parseJson,
-} from '../../../util/json.js'
-import { hasJsonEscapes, readableJson, unescapeJson } from '../../../util/json-escapes.js'
+} from '../../../util/json.ts'
+import { hasJsonEscapes, readableJson, unescapeJson } from '../../../util/json-escapes.ts'
 
 /**
  * `text` is the bytes as UTF-8, or the value that a schema decodes. `json` is the text of JSON without escapes,

@@ -1,6 +1,6 @@
 // Reports the records to which a filter could not be applied, because they cannot be decoded.
 
-import { counted } from '../../../util/format.js'
+import { counted } from '../../../util/format.ts'
 
 const MAX_LISTED = 20
 

@@ -1,9 +1,9 @@
 /** Generates records from a schema or a template, as a source for the import's pipeline. */
-import type { RecordSource, SourceRecord } from '../read/record-source.js'
-import { sizeBound } from '../write/produce-records.js'
-import type { GeneratorOptions, RecordGenerator } from './model.js'
+import type { RecordSource, SourceRecord } from '../read/record-source.ts'
+import { sizeBound } from '../write/produce-records.ts'
+import type { GeneratorOptions, RecordGenerator } from './model.ts'
 
-export * from './model.js'
+export * from './model.ts'
 
 const MAX_CHUNK_RECORDS = 1000
 const MAX_CHUNK_BYTES = 2 ** 20
@@ -14,7 +14,7 @@ const MAX_CHUNK_BYTES = 2 ** 20
  * @throws TypeError that names the field or placeholder, or SyntaxError if the schema is invalid
  */
 export async function compileGenerator(options: GeneratorOptions): Promise<RecordGenerator> {
-  const { createGenerator } = await import('./record-generator.js')
+  const { createGenerator } = await import('./record-generator.ts')
   return createGenerator(options)
 }
 

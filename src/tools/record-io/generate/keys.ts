@@ -1,10 +1,10 @@
 /** Prepares the fields that give a record its key and its timestamp. */
-import type { Json } from '../../../util/json.js'
-import type { RowOptions } from '../read/row-options.js'
-import { compileShape, distinctValue, TRIAL_TIME_MS } from './values/compiler.js'
-import { UnknownFieldError, withFields, withoutNull } from './values/fields.js'
-import { Sequence } from './values/sequence.js'
-import { choice, computed, fieldError, type Shape } from './values/shape.js'
+import type { Json } from '../../../util/json.ts'
+import type { RowOptions } from '../read/row-options.ts'
+import { compileShape, distinctValue, TRIAL_TIME_MS } from './values/compiler.ts'
+import { UnknownFieldError, withFields, withoutNull } from './values/fields.ts'
+import { Sequence } from './values/sequence.ts'
+import { choice, computed, fieldError, type Shape } from './values/shape.ts'
 
 /** Maximum total size of a set of keys, in characters. */
 const MAX_KEYS_SIZE = 32 * 2 ** 20

@@ -1,7 +1,7 @@
-import type { SchemaSource } from '../../schema-registry/format.js'
-import type { SchemaType } from '../../schema-registry/model.js'
-import type { SourceRecord } from '../read/record-source.js'
-import type { RowOptions } from '../read/row-options.js'
+import type { SchemaSource } from '../../schema-registry/format.ts'
+import type { SchemaType } from '../../schema-registry/model.ts'
+import type { SourceRecord } from '../read/record-source.ts'
+import type { RowOptions } from '../read/row-options.ts'
 
 export const MAX_KEYS = 100_000
 export const MAX_RANDOM_SEED = 2 ** 32 - 1

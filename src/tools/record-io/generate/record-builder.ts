@@ -1,12 +1,12 @@
 /** Converts the output of a template or a schema to a record. */
-import { type Json, type JsonObject, printJson } from '../../../util/json.js'
-import { EventConverter } from '../read/events.js'
-import { plainRecord } from '../values/exact-records.js'
-import { checkRecord, RECORD_FIELDS, type RecordSeed } from '../values/record-seed.js'
-import type { PreparedRecord } from '../write/packed-records.js'
-import { prepareRecord } from '../write/produce-records.js'
-import type { TemplateOptions } from './model.js'
-import type { Field, Shape } from './values/shape.js'
+import { type Json, type JsonObject, printJson } from '../../../util/json.ts'
+import { EventConverter } from '../read/events.ts'
+import { plainRecord } from '../values/exact-records.ts'
+import { checkRecord, RECORD_FIELDS, type RecordSeed } from '../values/record-seed.ts'
+import type { PreparedRecord } from '../write/packed-records.ts'
+import { prepareRecord } from '../write/produce-records.ts'
+import type { TemplateOptions } from './model.ts'
+import type { Field, Shape } from './values/shape.ts'
 
 /** Returns the fields of a record template. @throws TypeError */
 export function recordFields(template: Shape, options: TemplateOptions): readonly Field[] {

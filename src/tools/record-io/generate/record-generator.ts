@@ -1,12 +1,12 @@
-import { finishesWithin } from '../../../env/time/time-limit.js'
-import { withKeySet, withRequiredField } from './keys.js'
-import type { GeneratorOptions, GeneratorSchema, RecordGenerator } from './model.js'
-import { recordBuilder, recordFields } from './record-builder.js'
-import { applyTemplate } from './templates/overlay.js'
-import { templateShape } from './templates/template.js'
-import { compileShape, TRIAL_TIME_MS } from './values/compiler.js'
-import { Sequence } from './values/sequence.js'
-import { NULL, requiredField, type Shape } from './values/shape.js'
+import { finishesWithin } from '../../../env/time/time-limit.ts'
+import { withKeySet, withRequiredField } from './keys.ts'
+import type { GeneratorOptions, GeneratorSchema, RecordGenerator } from './model.ts'
+import { recordBuilder, recordFields } from './record-builder.ts'
+import { applyTemplate } from './templates/overlay.ts'
+import { templateShape } from './templates/template.ts'
+import { compileShape, TRIAL_TIME_MS } from './values/compiler.ts'
+import { Sequence } from './values/sequence.ts'
+import { NULL, requiredField, type Shape } from './values/shape.ts'
 
 type SchemaReader = (
   schema: GeneratorSchema,
@@ -18,9 +18,9 @@ const DEFAULT_TIMEOUT_MS = 20_000
 
 /** Each format is loaded on first use. */
 const READERS: Readonly<Record<GeneratorSchema['type'], () => Promise<SchemaReader>>> = {
-  AVRO: async () => (await import('./schemas/avro.js')).avroShape,
-  JSON: async () => (await import('./schemas/json-schema.js')).jsonSchemaShape,
-  PROTOBUF: async () => (await import('./schemas/protobuf.js')).protobufShape,
+  AVRO: async () => (await import('./schemas/avro.ts')).avroShape,
+  JSON: async () => (await import('./schemas/json-schema.ts')).jsonSchemaShape,
+  PROTOBUF: async () => (await import('./schemas/protobuf.ts')).protobufShape,
 }
 
 /** Implements `compileGenerator`. */

@@ -1,5 +1,5 @@
-import { isArray, isObject, type Json } from '../../../util/json.js'
-import { AliasedObject, withoutBranchName } from '../../schema-registry/decoding/typed-json.js'
+import { isArray, isObject, type Json } from '../../../util/json.ts'
+import { AliasedObject, withoutBranchName } from '../../schema-registry/decoding/typed-json.ts'
 
 /** One path step: a field name, an array index or a wildcard. */
 type Step = string | number | typeof EACH

@@ -1,6 +1,6 @@
-import { SizeLimitError } from '../../../util/text.js'
-import { DEFAULT_LIMITS } from '../read/read-limits.js'
-import { AS_LINES, ReadingError } from '../read/row-options.js'
+import { SizeLimitError } from '../../../util/text.ts'
+import { DEFAULT_LIMITS } from '../read/read-limits.ts'
+import { AS_LINES, ReadingError } from '../read/row-options.ts'
 
 /** A 1-based position in a file. */
 interface Position {
@@ -66,11 +66,13 @@ export class JsonSplitter {
   #column = 1
   /** The previous character, if it was a symbol that was not escaped. */
   #previous = ''
+  private readonly splitDepth: SplitDepth
+  private readonly limits
 
-  constructor(
-    private readonly splitDepth: SplitDepth,
-    private readonly limits = DEFAULT_LIMITS,
-  ) {}
+  constructor(splitDepth: SplitDepth, limits = DEFAULT_LIMITS) {
+    this.splitDepth = splitDepth
+    this.limits = limits
+  }
 
   /** Returns the values that a chunk completes. @throws TypeError with the line */
   split(chunk: string): JsonItem[] {

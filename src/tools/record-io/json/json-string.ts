@@ -1,4 +1,4 @@
-import type { GrowingBuffer } from '../../../util/growing-buffer.js'
+import type { GrowingBuffer } from '../../../util/growing-buffer.ts'
 
 const SPACE = 0x20
 const QUOTE = 0x22

@@ -1,5 +1,5 @@
 /** Distinguishes a header row from data, by comparing each of its cells with the cells below. */
-import { most } from './sample.js'
+import { most } from './sample.ts'
 
 export type FirstRow = 'header' | 'data' | 'unclear'
 type Cells = readonly string[]

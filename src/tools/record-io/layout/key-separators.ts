@@ -1,6 +1,6 @@
-import { AS_LINES, type Reading, ReadingError } from '../read/row-options.js'
-import { type KeyedLine, PRINTED_NULLS, readLine, splitLine } from '../read/text-lines.js'
-import { isJson, isJsonStructure, most } from './sample.js'
+import { AS_LINES, type Reading, ReadingError } from '../read/row-options.ts'
+import { type KeyedLine, PRINTED_NULLS, readLine, splitLine } from '../read/text-lines.ts'
+import { isJson, isJsonStructure, most } from './sample.ts'
 
 /** In order of preference. */
 const SEPARATORS = ['\t', '||', '|', '::', '=>', '->', ':', ';', '=', '~', '#', '$', ',', '-']

@@ -1,8 +1,8 @@
 /** Decides how to read a data file. `samsa import`, seeds and the console all use this decision. */
-import { listed } from '../../../util/format.js'
-import { jsonItems } from '../json/json-lines.js'
-import { JsonSplitter } from '../json/json-splitter.js'
-import type { OpenedContent } from '../read/file-content.js'
+import { listed } from '../../../util/format.ts'
+import { jsonItems } from '../json/json-lines.ts'
+import { JsonSplitter } from '../json/json-splitter.ts'
+import type { OpenedContent } from '../read/file-content.ts'
 import {
   AS_LINES,
   ReadingError,
@@ -10,18 +10,18 @@ import {
   startLineOf,
   TABLE_OPTIONS,
   withTabs,
-} from '../read/row-options.js'
-import { CONSUMER_PREFIX } from '../read/text-lines.js'
+} from '../read/row-options.ts'
+import { CONSUMER_PREFIX } from '../read/text-lines.ts'
 import {
   checkKeySeparator,
   keyedReadings,
   missingSeparator,
   separatorBeforeJson,
-} from './key-separators.js'
-import { kindOfJsonRows } from './row-kind.js'
-import { isJson, isJsonStructure, most, type Sample, sampleOf } from './sample.js'
-import { checkSingleDocument } from './single-document.js'
-import { type TableLayout, tableLayout, tableReadings } from './table-layout.js'
+} from './key-separators.ts'
+import { kindOfJsonRows } from './row-kind.ts'
+import { isJson, isJsonStructure, most, type Sample, sampleOf } from './sample.ts'
+import { checkSingleDocument } from './single-document.ts'
+import { type TableLayout, tableLayout, tableReadings } from './table-layout.ts'
 
 const MAX_LISTED_NAMES = 5
 const SYNTAX_NAMES = {

@@ -1,10 +1,10 @@
 /** Decides whether rows are events or records. */
-import { isObject } from '../../../util/json.js'
-import { parseItem } from '../json/json-lines.js'
-import type { JsonItem } from '../json/json-splitter.js'
-import { areEventFields } from '../read/events.js'
-import { AS_EVENTS, ReadingError } from '../read/row-options.js'
-import { SAMPLE_ROWS } from './sample.js'
+import { isObject } from '../../../util/json.ts'
+import { parseItem } from '../json/json-lines.ts'
+import type { JsonItem } from '../json/json-splitter.ts'
+import { areEventFields } from '../read/events.ts'
+import { AS_EVENTS, ReadingError } from '../read/row-options.ts'
+import { SAMPLE_ROWS } from './sample.ts'
 
 /** Fields that give a record no content. */
 const EMPTY_FIELD = /^(|timestamp|topic|offset)$/i

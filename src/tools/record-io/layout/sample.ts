@@ -1,7 +1,7 @@
-import { LINE_END } from '../../../util/text.js'
-import { fromLine } from '../read/delimited-text.js'
-import type { OpenedContent } from '../read/file-content.js'
-import type { ReadLimits } from '../read/read-limits.js'
+import { LINE_END } from '../../../util/text.ts'
+import { fromLine } from '../read/delimited-text.ts'
+import type { OpenedContent } from '../read/file-content.ts'
+import type { ReadLimits } from '../read/read-limits.ts'
 
 const SAMPLE_LENGTH = 60_000
 /** A longer first line is truncated. */

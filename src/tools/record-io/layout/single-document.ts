@@ -1,10 +1,10 @@
 /** Refuses a file with one JSON object that may not be meant as a row. Its line breaks do not matter. */
-import { isArray, isObject, type JsonObject } from '../../../util/json.js'
-import { parseItem } from '../json/json-lines.js'
-import { arrayFields, JsonSplitter } from '../json/json-splitter.js'
-import { areEventFields, hasField } from '../read/events.js'
-import { type Reading, ReadingError, type RowOptions } from '../read/row-options.js'
-import { isJson, isJsonStructure, most, type Sample } from './sample.js'
+import { isArray, isObject, type JsonObject } from '../../../util/json.ts'
+import { parseItem } from '../json/json-lines.ts'
+import { arrayFields, JsonSplitter } from '../json/json-splitter.ts'
+import { areEventFields, hasField } from '../read/events.ts'
+import { type Reading, ReadingError, type RowOptions } from '../read/row-options.ts'
+import { isJson, isJsonStructure, most, type Sample } from './sample.ts'
 
 const MAX_SUGGESTED_ARRAYS = 3
 const PRINTED_RECORDS = /^\s*\{\s*"records"\s*:.*?"timestampMs"/s

@@ -1,13 +1,13 @@
 /** Detects the delimiter, the header row and the kind of rows of CSV and TSV. */
-import { LINE_END } from '../../../util/text.js'
+import { LINE_END } from '../../../util/text.ts'
 import {
   caseMatcher,
   DELIMITER_LINE,
   defaultNames,
   isBlank,
   RowSplitter,
-} from '../read/delimited-text.js'
-import { areEventFields } from '../read/events.js'
+} from '../read/delimited-text.ts'
+import { areEventFields } from '../read/events.ts'
 import {
   AS_LINES,
   type Reading,
@@ -15,11 +15,11 @@ import {
   type RowOptions,
   startLineOf,
   withTabs,
-} from '../read/row-options.js'
-import { isPlainText, judgeFirstRow } from './first-row.js'
-import { keyedReadings } from './key-separators.js'
-import { kindOfRecords } from './row-kind.js'
-import { SAMPLE_ROWS, type Sample } from './sample.js'
+} from '../read/row-options.ts'
+import { isPlainText, judgeFirstRow } from './first-row.ts'
+import { keyedReadings } from './key-separators.ts'
+import { kindOfRecords } from './row-kind.ts'
+import { SAMPLE_ROWS, type Sample } from './sample.ts'
 
 const DELIMITERS = [',', ';', '\t', '|']
 const RECORD_COLUMN = /^(|topic|partition|key|value|timestamp|header\..*)$/i

@@ -1,16 +1,16 @@
 import CRC32 from 'crc-32'
-import { yieldToEventLoop } from '../../../env/time/scheduler.js'
-import { inflateRawSync } from '../../../env/zlib.js'
-import { CompressionType, decompress } from '../../../protocol/records/index.js'
-import { TooLargeError } from '../../../protocol/records/record-error.js'
-import { exceedsMaxOutput } from '../../../protocol/records/zlib-stream.js'
-import type { Json } from '../../../util/json.js'
-import { SizeLimitError } from '../../../util/text.js'
-import { type DecodedPrefix, decodePrefix, skipPrefix } from '../../schema-registry/avro/decode.js'
-import { SchemaParser } from '../../schema-registry/avro/parse.js'
-import { toPayload } from '../../schema-registry/avro/payload.js'
-import type { Schema } from '../../schema-registry/avro/schema.js'
-import { DEFAULT_LIMITS, MIB, requireFileSize, requireRowValues } from './read-limits.js'
+import { yieldToEventLoop } from '../../../env/time/scheduler.ts'
+import { inflateRawSync } from '../../../env/zlib.ts'
+import { CompressionType, decompress } from '../../../protocol/records/index.ts'
+import { TooLargeError } from '../../../protocol/records/record-error.ts'
+import { exceedsMaxOutput } from '../../../protocol/records/zlib-stream.ts'
+import type { Json } from '../../../util/json.ts'
+import { SizeLimitError } from '../../../util/text.ts'
+import { type DecodedPrefix, decodePrefix, skipPrefix } from '../../schema-registry/avro/decode.ts'
+import { SchemaParser } from '../../schema-registry/avro/parse.ts'
+import { toPayload } from '../../schema-registry/avro/payload.ts'
+import type { Schema } from '../../schema-registry/avro/schema.ts'
+import { DEFAULT_LIMITS, MIB, requireFileSize, requireRowValues } from './read-limits.ts'
 
 const MAGIC_BYTES = 4
 const SYNC_BYTES = 16
@@ -102,13 +102,17 @@ class RowReader {
   /** The 1-based position of the next row. */
   number = 1
   #emptyRows = 0
+  private readonly parsed: Schema
+  private readonly schema: string
+  private readonly maxValues: number
+  private readonly decoded: DecodedRows
 
-  constructor(
-    private readonly parsed: Schema,
-    private readonly schema: string,
-    private readonly maxValues: number,
-    private readonly decoded: DecodedRows,
-  ) {}
+  constructor(parsed: Schema, schema: string, maxValues: number, decoded: DecodedRows) {
+    this.parsed = parsed
+    this.schema = schema
+    this.maxValues = maxValues
+    this.decoded = decoded
+  }
 
   *read(block: Buffer, count: number): Generator<AvroValue[]> {
     this.#checkCount(count, block.length)
@@ -202,11 +206,13 @@ function checkedSnappy(block: Buffer, maxBytes: number): Buffer {
 
 class ByteReader {
   #held: Buffer = Buffer.alloc(0)
+  private readonly chunks: AsyncIterator<Uint8Array>
+  private readonly maxBytes: number
 
-  constructor(
-    private readonly chunks: AsyncIterator<Uint8Array>,
-    private readonly maxBytes: number,
-  ) {}
+  constructor(chunks: AsyncIterator<Uint8Array>, maxBytes: number) {
+    this.chunks = chunks
+    this.maxBytes = maxBytes
+  }
 
   async has(length: number): Promise<boolean> {
     const parts: Uint8Array[] = [this.#held]

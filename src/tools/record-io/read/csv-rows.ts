@@ -1,11 +1,11 @@
-import { yieldToEventLoop } from '../../../env/time/scheduler.js'
-import { counted } from '../../../util/format.js'
-import { LINE_END } from '../../../util/text.js'
-import { isPlainText } from '../layout/first-row.js'
-import type { TableLayout } from '../layout/table-layout.js'
-import { checkRecord, type RecordSeed } from '../values/record-seed.js'
-import type { PreparedRecord } from '../write/packed-records.js'
-import { prepareRecord } from '../write/produce-records.js'
+import { yieldToEventLoop } from '../../../env/time/scheduler.ts'
+import { counted } from '../../../util/format.ts'
+import { LINE_END } from '../../../util/text.ts'
+import { isPlainText } from '../layout/first-row.ts'
+import type { TableLayout } from '../layout/table-layout.ts'
+import { checkRecord, type RecordSeed } from '../values/record-seed.ts'
+import type { PreparedRecord } from '../write/packed-records.ts'
+import { prepareRecord } from '../write/produce-records.ts'
 import {
   caseMatcher,
   DELIMITER_LINE,
@@ -14,13 +14,13 @@ import {
   isBlank,
   type Row,
   RowSplitter,
-} from './delimited-text.js'
-import { EventConverter } from './events.js'
-import type { OpenedContent } from './file-content.js'
-import { MIB, requireFileSize } from './read-limits.js'
-import { MaybeEventsError, type SourceRecord, type TopicOf } from './record-source.js'
-import { AS_LINES, ReadingError, type RowOptions, startLineOf } from './row-options.js'
-import { TimestampColumn } from './timestamp-column.js'
+} from './delimited-text.ts'
+import { EventConverter } from './events.ts'
+import type { OpenedContent } from './file-content.ts'
+import { MIB, requireFileSize } from './read-limits.ts'
+import { MaybeEventsError, type SourceRecord, type TopicOf } from './record-source.ts'
+import { AS_LINES, ReadingError, type RowOptions, startLineOf } from './row-options.ts'
+import { TimestampColumn } from './timestamp-column.ts'
 
 /** Matches the characters that JSON escapes. */
 const ESCAPED = /[^ !#-[\]-\uffff]/

@@ -1,6 +1,6 @@
-import { LINE_END, SizeLimitError } from '../../../util/text.js'
-import { DEFAULT_LIMITS } from './read-limits.js'
-import { AS_LINES, ReadingError } from './row-options.js'
+import { LINE_END, SizeLimitError } from '../../../util/text.ts'
+import { DEFAULT_LIMITS } from './read-limits.ts'
+import { AS_LINES, ReadingError } from './row-options.ts'
 
 /** A `sep=` first line, which tells spreadsheets the delimiter. The groups are leading space and the delimiter. */
 export const DELIMITER_LINE = /^(\s*)"?sep=(.)"?(?![^\r\n])/i
@@ -79,13 +79,14 @@ export class RowSplitter {
   #retryLength = 0
   readonly #unquoted: RegExp
   readonly #blanks: RegExp
+  private readonly delimiter: string
+  private readonly hasQuoting: boolean
+  private readonly limits
 
-  constructor(
-    private readonly delimiter: string,
-    private readonly hasQuoting: boolean,
-    private readonly limits = DEFAULT_LIMITS,
-    startLine = 1,
-  ) {
+  constructor(delimiter: string, hasQuoting: boolean, limits = DEFAULT_LIMITS, startLine = 1) {
+    this.delimiter = delimiter
+    this.hasQuoting = hasQuoting
+    this.limits = limits
     this.#line = startLine
     const escaped = `\\u${delimiter.charCodeAt(0).toString(16).padStart(4, '0')}`
     this.#unquoted = new RegExp(`[^${escaped}\\r\\n]*`, 'y')

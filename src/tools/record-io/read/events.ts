@@ -1,14 +1,14 @@
 /** Converts events, which are rows of application data, to records whose value is the whole row. */
 
-import { isObject, type Json, printJson } from '../../../util/json.js'
-import { withoutBranchName } from '../../schema-registry/decoding/typed-json.js'
-import { jsonPath } from '../json/json-path.js'
-import { textOf } from '../values/operand.js'
-import { bytesOf } from '../values/seed-value.js'
-import type { PreparedRecord } from '../write/packed-records.js'
-import { caseMatcher } from './delimited-text.js'
-import type { RowOptions } from './row-options.js'
-import { TimestampColumn, type TimestampOptions } from './timestamp-column.js'
+import { isObject, type Json, printJson } from '../../../util/json.ts'
+import { withoutBranchName } from '../../schema-registry/decoding/typed-json.ts'
+import { jsonPath } from '../json/json-path.ts'
+import { textOf } from '../values/operand.ts'
+import { bytesOf } from '../values/seed-value.ts'
+import type { PreparedRecord } from '../write/packed-records.ts'
+import { caseMatcher } from './delimited-text.ts'
+import type { RowOptions } from './row-options.ts'
+import { TimestampColumn, type TimestampOptions } from './timestamp-column.ts'
 
 const NO_HEADERS: PreparedRecord['headers'] = []
 /** Fields that suggest a record or a seed. A timestamp does not, because most events have one. */
@@ -29,8 +29,10 @@ export class EventConverter {
   /** Whether the key or the timestamp comes from the event, which otherwise need not be parsed. */
   readonly usesFields: boolean
   readonly #timestamps: TimestampColumn
+  private readonly options: RowOptions & TimestampOptions
 
-  constructor(private readonly options: RowOptions & TimestampOptions) {
+  constructor(options: RowOptions & TimestampOptions) {
+    this.options = options
     this.usesFields = (options.keyField ?? options.timestampField) !== undefined
     this.#timestamps = new TimestampColumn(options)
   }

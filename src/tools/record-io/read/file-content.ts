@@ -1,11 +1,11 @@
 import { getBOMEncoding } from '@exodus/bytes/encoding-lite.js'
-import { yieldToEventLoop } from '../../../env/time/scheduler.js'
-import { createGunzip } from '../../../env/zlib.js'
-import { pipeThrough } from '../../../protocol/records/zlib-stream.js'
-import { EncodingError, LINE_END, textChunks } from '../../../util/text.js'
-import { DEFAULT_LIMITS, MIB, type ReadLimits, requireFileSize } from './read-limits.js'
-import { FileChangedError, repeatable } from './repeatable-content.js'
-import { type Reading, ReadingError } from './row-options.js'
+import { yieldToEventLoop } from '../../../env/time/scheduler.ts'
+import { createGunzip } from '../../../env/zlib.ts'
+import { pipeThrough } from '../../../protocol/records/zlib-stream.ts'
+import { EncodingError, LINE_END, textChunks } from '../../../util/text.ts'
+import { DEFAULT_LIMITS, MIB, type ReadLimits, requireFileSize } from './read-limits.ts'
+import { FileChangedError, repeatable } from './repeatable-content.ts'
+import { type Reading, ReadingError } from './row-options.ts'
 
 /** Text, its bytes, or a function that reads the bytes from their start. */
 export type FileContent = string | Uint8Array | (() => AsyncIterable<Uint8Array>)

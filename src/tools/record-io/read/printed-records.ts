@@ -1,5 +1,5 @@
 /** Converts the JSON that consumer tools print to the seed format. */
-import { isArray, isObject, type Json, type JsonObject, printJson } from '../../../util/json.js'
+import { isArray, isObject, type Json, type JsonObject, printJson } from '../../../util/json.ts'
 
 type Fields = Readonly<Record<string, Json | undefined>>
 

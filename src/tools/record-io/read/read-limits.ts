@@ -1,6 +1,6 @@
-import { requireHeapForJson } from '../../../env/process/json-memory.js'
-import { exceedsValues } from '../../../util/json-size.js'
-import { MAX_LINE_LENGTH, SizeLimitError } from '../../../util/text.js'
+import { requireHeapForJson } from '../../../env/process/json-memory.ts'
+import { exceedsValues } from '../../../util/json-size.ts'
+import { MAX_LINE_LENGTH, SizeLimitError } from '../../../util/text.ts'
 
 export const MIB = 2 ** 20
 

@@ -1,21 +1,21 @@
-import { withAdvice } from '../../../util/error-message.js'
-import { SizeLimitError } from '../../../util/text.js'
-import { framed, UNREGISTERED_ID } from '../../schema-registry/decoding/framing.js'
-import { jsonItems, jsonRowParser } from '../json/json-lines.js'
-import { describeLayout, detectLayout, type Layout } from '../layout/layout.js'
-import { arrayReadings } from '../layout/single-document.js'
-import { parseRows } from './csv-rows.js'
-import { EventConverter } from './events.js'
-import { type FileContent, type OpenedContent, openContent } from './file-content.js'
-import { FileSizeError, type ReadLimits } from './read-limits.js'
+import { withAdvice } from '../../../util/error-message.ts'
+import { SizeLimitError } from '../../../util/text.ts'
+import { framed, UNREGISTERED_ID } from '../../schema-registry/decoding/framing.ts'
+import { jsonItems, jsonRowParser } from '../json/json-lines.ts'
+import { describeLayout, detectLayout, type Layout } from '../layout/layout.ts'
+import { arrayReadings } from '../layout/single-document.ts'
+import { parseRows } from './csv-rows.ts'
+import { EventConverter } from './events.ts'
+import { type FileContent, type OpenedContent, openContent } from './file-content.ts'
+import { FileSizeError, type ReadLimits } from './read-limits.ts'
 import {
   MaybeEventsError,
   type RecordSource,
   type SourceRecord,
   type TopicOf,
-} from './record-source.js'
-import { AS_EVENTS, type Reading, ReadingError, type RowOptions } from './row-options.js'
-import { lineParser } from './text-lines.js'
+} from './record-source.ts'
+import { AS_EVENTS, type Reading, ReadingError, type RowOptions } from './row-options.ts'
+import { lineParser } from './text-lines.ts'
 
 export interface FileOptions extends RowOptions {
   /** Whether the values of an Avro file become JSON, instead of keeping their bytes and schema. */
@@ -141,7 +141,7 @@ async function* avroEvents(
   topic: string,
   options: FileOptions,
 ): AsyncGenerator<SourceRecord[]> {
-  const { avroValues } = await import('./avro-container.js')
+  const { avroValues } = await import('./avro-container.ts')
   const events = new EventConverter(options)
   const { decodesAvro, isPreview } = options
   const displayed = isPreview ? 'preview' : 'none'

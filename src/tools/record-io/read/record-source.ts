@@ -1,5 +1,5 @@
-import type { ExportedSchema } from '../schemas/exported-schemas.js'
-import type { PreparedRecord } from '../write/packed-records.js'
+import type { ExportedSchema } from '../schemas/exported-schemas.ts'
+import type { PreparedRecord } from '../write/packed-records.ts'
 
 /** A record with its place in the input. */
 export interface SourceRecord {

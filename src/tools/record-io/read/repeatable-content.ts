@@ -1,5 +1,5 @@
-import { rechunk } from '../../../protocol/records/codec.js'
-import { crc32c } from '../../../protocol/records/crc32c.js'
+import { rechunk } from '../../../protocol/records/codec.ts'
+import { crc32c } from '../../../protocol/records/crc32c.ts'
 
 const BLOCK_BYTES = 256 * 1024
 

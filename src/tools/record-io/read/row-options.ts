@@ -1,5 +1,5 @@
-import { invalidKey } from '../../../util/key-path.js'
-import { DATE_ORDERS } from '../values/date-order.js'
+import { invalidKey } from '../../../util/key-path.ts'
+import { DATE_ORDERS } from '../values/date-order.ts'
 
 // The options of `samsa import`, seeds and the console that state how to read a data file.
 
@@ -164,10 +164,12 @@ export const asNull = (nullMarker: string): Reading => ({
 
 /** A file that needs other options. The likeliest reading is first. */
 export class ReadingError extends TypeError {
-  constructor(
-    readonly problem: string,
-    readonly readings: readonly Reading[],
-  ) {
+  readonly problem: string
+  readonly readings: readonly Reading[]
+
+  constructor(problem: string, readings: readonly Reading[]) {
     super(problem)
+    this.problem = problem
+    this.readings = readings
   }
 }

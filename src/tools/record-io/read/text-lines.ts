@@ -1,11 +1,11 @@
 /** Reads lines that are a value, or a key, a separator and a value. */
 
-import { parseItem } from '../json/json-lines.js'
-import type { JsonItem } from '../json/json-splitter.js'
-import type { PreparedRecord } from '../write/packed-records.js'
-import { EventConverter } from './events.js'
-import type { SourceRecord } from './record-source.js'
-import { AS_LINES, asNull, type Reading, ReadingError, type RowOptions } from './row-options.js'
+import { parseItem } from '../json/json-lines.ts'
+import type { JsonItem } from '../json/json-splitter.ts'
+import type { PreparedRecord } from '../write/packed-records.ts'
+import { EventConverter } from './events.ts'
+import type { SourceRecord } from './record-source.ts'
+import { AS_LINES, asNull, type Reading, ReadingError, type RowOptions } from './row-options.ts'
 
 /** A key that is a JSON string or an object of up to two levels, in which a separator is text. */
 const JSON_KEY = /^(?:"(?:[^"\\]|\\.)*"|\{(?:[^{}]|\{[^{}]*\})*\})/

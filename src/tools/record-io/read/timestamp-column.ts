@@ -1,10 +1,10 @@
-import { NANOS_PER_MS } from '../../../util/iso-8601.js'
-import { type Json, printJson } from '../../../util/json.js'
-import { TypedScalar, unitNanos } from '../../schema-registry/decoding/typed-json.js'
-import { DATE_ORDERS, needsDateOrder, withYearFirst } from '../values/date-order.js'
-import { textOf } from '../values/operand.js'
-import { compactDateMs, timestampMs } from '../values/timestamp.js'
-import { AS_EVENTS, type Reading, ReadingError, type RowOptions } from './row-options.js'
+import { NANOS_PER_MS } from '../../../util/iso-8601.ts'
+import { type Json, printJson } from '../../../util/json.ts'
+import { TypedScalar, unitNanos } from '../../schema-registry/decoding/typed-json.ts'
+import { DATE_ORDERS, needsDateOrder, withYearFirst } from '../values/date-order.ts'
+import { textOf } from '../values/operand.ts'
+import { compactDateMs, timestampMs } from '../values/timestamp.ts'
+import { AS_EVENTS, type Reading, ReadingError, type RowOptions } from './row-options.ts'
 
 type Unit = NonNullable<RowOptions['timestampUnit']>
 
@@ -44,8 +44,11 @@ export interface TimestampOptions extends Pick<RowOptions, 'timestampUnit' | 'da
 /** Converts the timestamps of one file to epoch milliseconds. */
 export class TimestampColumn {
   #isFirst = true
+  private readonly options: TimestampOptions
 
-  constructor(private readonly options: TimestampOptions) {}
+  constructor(options: TimestampOptions) {
+    this.options = options
+  }
 
   /** Converts an event's field. @throws TypeError if it is invalid, or its unit is unclear */
   ofEvent(at: string, json: Json): number {

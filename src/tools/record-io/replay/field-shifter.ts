@@ -1,4 +1,4 @@
-import { excerpt } from '../../../util/format.js'
+import { excerpt } from '../../../util/format.ts'
 import {
   buildJson,
   isObject,
@@ -6,19 +6,19 @@ import {
   JsonError,
   JsonNumber,
   printJson,
-} from '../../../util/json.js'
-import type { DecodedJson } from '../../schema-registry/decoding/data-job.js'
+} from '../../../util/json.ts'
+import type { DecodedJson } from '../../schema-registry/decoding/data-job.ts'
 import {
   typedBuilder,
   unitNanos,
   withoutBranchName,
-} from '../../schema-registry/decoding/typed-json.js'
-import { jsonPath } from '../json/json-path.js'
-import { caseMatcher } from '../read/delimited-text.js'
-import type { RowOptions } from '../read/row-options.js'
-import { EPOCH_NUMBER, UNIT_NANOS, unitByDigits } from '../read/timestamp-column.js'
-import { EXACT_JSON } from '../values/exact-records.js'
-import { compactDate, dateText, epochTime, type WrittenTime } from './time-notation.js'
+} from '../../schema-registry/decoding/typed-json.ts'
+import { jsonPath } from '../json/json-path.ts'
+import { caseMatcher } from '../read/delimited-text.ts'
+import type { RowOptions } from '../read/row-options.ts'
+import { EPOCH_NUMBER, UNIT_NANOS, unitByDigits } from '../read/timestamp-column.ts'
+import { EXACT_JSON } from '../values/exact-records.ts'
+import { compactDate, dateText, epochTime, type WrittenTime } from './time-notation.ts'
 
 /** Epoch seconds have nine digits from 1973 on. */
 const MIN_EPOCH_DIGITS = 9
@@ -33,12 +33,13 @@ export interface ShiftOptions
 
 /** A string or a number, with its place in the text. */
 class Token extends JsonNumber {
-  constructor(
-    text: string,
-    readonly offset: number,
-    readonly value: string,
-  ) {
+  readonly offset: number
+  readonly value: string
+
+  constructor(text: string, offset: number, value: string) {
     super(text)
+    this.offset = offset
+    this.value = value
   }
 }
 
@@ -47,9 +48,11 @@ export class FieldShifter {
   /** The fields that no value has had so far. */
   readonly unseen: Set<string>
   readonly #finders: ReadonlyMap<string, (root: Json) => readonly Json[]>
+  private readonly options: ShiftOptions
 
   /** @throws TypeError for an invalid path */
-  constructor(private readonly options: ShiftOptions) {
+  constructor(options: ShiftOptions) {
+    this.options = options
     this.unseen = new Set(options.shiftFields)
     this.#finders = new Map(options.shiftFields.map((path) => [path, finderOf(path)]))
   }

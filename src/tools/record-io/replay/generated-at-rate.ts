@@ -1,9 +1,9 @@
-import type { RecordGenerator } from '../generate/generator.js'
-import type { RecordSource, SourceRecord } from '../read/record-source.js'
-import { sizeBound } from '../write/produce-records.js'
-import { MAX_BATCH_BYTES } from '../write/topic-writer.js'
-import type { Timing } from './pacer.js'
-import { dueMsAtRate } from './schedule.js'
+import type { RecordGenerator } from '../generate/generator.ts'
+import type { RecordSource, SourceRecord } from '../read/record-source.ts'
+import { sizeBound } from '../write/produce-records.ts'
+import { MAX_BATCH_BYTES } from '../write/topic-writer.ts'
+import type { Timing } from './pacer.ts'
+import { dueMsAtRate } from './schedule.ts'
 
 interface RateOptions {
   readonly topic: string

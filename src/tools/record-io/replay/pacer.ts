@@ -1,4 +1,4 @@
-import type { Clock } from '../../../env/time/clock.js'
+import type { Clock } from '../../../env/time/clock.ts'
 
 /** Minimum time in ms between releases, so that a high rate produces batches. */
 const TICK_MS = 5
@@ -25,12 +25,14 @@ export class Pacer implements Timing {
   delayMs = 0
   #start: { dueMs: number; monotonicMs: number; wallMs: number } | undefined
   #releasedMs = Number.NEGATIVE_INFINITY
+  private readonly clock: Pick<Clock, 'now' | 'monotonicMs'>
+  /** Waits for at most this time in ms, or throws to end the write. */
+  private readonly wait: (ms: number) => Promise<void>
 
-  constructor(
-    private readonly clock: Pick<Clock, 'now' | 'monotonicMs'>,
-    /** Waits for at most this time in ms, or throws to end the write. */
-    private readonly wait: (ms: number) => Promise<void>,
-  ) {}
+  constructor(clock: Pick<Clock, 'now' | 'monotonicMs'>, wait: (ms: number) => Promise<void>) {
+    this.clock = clock
+    this.wait = wait
+  }
 
   /** The time in ms since the start. */
   get elapsedMs(): number {

@@ -1,15 +1,15 @@
-import type { RecordSource, SourceRecord, SourceStage } from '../read/record-source.js'
-import { FieldShifter, type ShiftOptions } from './field-shifter.js'
-import { type Timing, whenDue, withoutWaiting } from './pacer.js'
-import { limited, looped } from './repetition.js'
+import type { RecordSource, SourceRecord, SourceStage } from '../read/record-source.ts'
+import { FieldShifter, type ShiftOptions } from './field-shifter.ts'
+import { type Timing, whenDue, withoutWaiting } from './pacer.ts'
+import { limited, looped } from './repetition.ts'
 import {
   eventTimeOf,
   rateSchedule,
   type Schedule,
   type ScheduledRecord,
   speedSchedule,
-} from './schedule.js'
-import type { ValueEditor } from './value-editor.js'
+} from './schedule.ts'
+import type { ValueEditor } from './value-editor.ts'
 
 export interface ReplayOptions extends ShiftOptions {
   /** Records per second. It excludes `speed`. */
@@ -26,15 +26,23 @@ export class Replay {
   /** The number of records of a lap that are older than an earlier one. It is known after the check. */
   lateCount = 0
   readonly #shifter: FieldShifter
+  private readonly options: ReplayOptions
+  private readonly editor: ValueEditor
+  private readonly nowMs: () => number
+  /** Converts the records when they are due, in every lap. It must not read ahead. */
+  private readonly convert: SourceStage
 
   /** @throws TypeError for an invalid path */
   constructor(
-    private readonly options: ReplayOptions,
-    private readonly editor: ValueEditor,
-    private readonly nowMs: () => number,
-    /** Converts the records when they are due, in every lap. It must not read ahead. */
-    private readonly convert: SourceStage = (source) => source,
+    options: ReplayOptions,
+    editor: ValueEditor,
+    nowMs: () => number,
+    convert: SourceStage = (source) => source,
   ) {
+    this.options = options
+    this.editor = editor
+    this.nowMs = nowMs
+    this.convert = convert
     this.#shifter = new FieldShifter(options)
   }
 

@@ -1,4 +1,4 @@
-import type { SourceRecord } from '../read/record-source.js'
+import type { SourceRecord } from '../read/record-source.ts'
 
 /** The length in ms of a lap whose records have no gaps. */
 const DEFAULT_LAP_MS = 1000

@@ -1,19 +1,19 @@
 // Writes a new time in the notation of an old one.
 
-import { NANOS_PER_MS, parseDateTime } from '../../../util/iso-8601.js'
+import { NANOS_PER_MS, parseDateTime } from '../../../util/iso-8601.ts'
 import {
   type DateOrder,
   needsDateOrder,
   withYearFirst,
   withYearLast,
-} from '../values/date-order.js'
+} from '../values/date-order.ts'
 import {
   compactDateMs,
   DATE_FORMATS,
   type DateFields,
   offsetOf,
   timestampMs,
-} from '../values/timestamp.js'
+} from '../values/timestamp.ts'
 
 /** A time as it is written in a value. */
 export interface WrittenTime {

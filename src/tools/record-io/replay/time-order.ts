@@ -1,10 +1,10 @@
 // Orders the records of a replay by time. An export lists one partition after another, and a table can have any order.
 
-import type { RecordSource, SourceRecord } from '../read/record-source.js'
-import type { ExportedSchema } from '../schemas/exported-schemas.js'
-import { sizeBound } from '../write/produce-records.js'
-import type { RecordSpool, SpooledBlock } from '../write/record-spool.js'
-import { MAX_BATCH_BYTES } from '../write/topic-writer.js'
+import type { RecordSource, SourceRecord } from '../read/record-source.ts'
+import type { ExportedSchema } from '../schemas/exported-schemas.ts'
+import { sizeBound } from '../write/produce-records.ts'
+import type { RecordSpool, SpooledBlock } from '../write/record-spool.ts'
+import { MAX_BATCH_BYTES } from '../write/topic-writer.ts'
 
 /** One block of each run is in memory. */
 const BLOCK_BYTES = 16 * 1024
@@ -46,8 +46,11 @@ class SpooledRuns {
   readonly warnings = new Set<string>()
   partitionCount: number | undefined
   avroSchema: string | undefined
+  private readonly spool: RecordSpool
 
-  constructor(private readonly spool: RecordSpool) {}
+  constructor(spool: RecordSpool) {
+    this.spool = spool
+  }
 
   async add(id: number | undefined, row: SourceRecord): Promise<void> {
     this.schemas.push(...(row.schemas ?? []))

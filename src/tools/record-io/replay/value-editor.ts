@@ -1,11 +1,11 @@
-import { isUtf8 } from '../../../env/values.js'
-import { groupBy } from '../../../util/group-by.js'
-import type { DecodedJson } from '../../schema-registry/decoding/data-job.js'
-import { encodedData } from '../../schema-registry/decoding/framing.js'
-import type { Formats } from '../../schema-registry/formats.js'
-import type { SourceRecord } from '../read/record-source.js'
-import { type ExportedSchema, versionKey } from '../schemas/exported-schemas.js'
-import { avroFileSchema, exportedSchema, type KnownSchema } from '../schemas/known-schema.js'
+import { isUtf8 } from '../../../env/values.ts'
+import { groupBy } from '../../../util/group-by.ts'
+import type { DecodedJson } from '../../schema-registry/decoding/data-job.ts'
+import { encodedData } from '../../schema-registry/decoding/framing.ts'
+import type { Formats } from '../../schema-registry/formats.ts'
+import type { SourceRecord } from '../read/record-source.ts'
+import { type ExportedSchema, versionKey } from '../schemas/exported-schemas.ts'
+import { avroFileSchema, exportedSchema, type KnownSchema } from '../schemas/known-schema.ts'
 
 /** Returns the new JSON text of a value. @param index the record's position in its chunk */
 type Edit = (value: DecodedJson, index: number) => string
@@ -21,12 +21,14 @@ export class ValueEditor {
   readonly #exported = new Map<string, ExportedSchema>()
   /** By id, GUID, or the text of an Avro file's schema. */
   readonly #schemas = new Map<number | string, KnownSchema>()
+  private readonly formats: Pick<Formats, 'decode' | 'encode'>
+  /** The schema that has serialized all values. */
+  private readonly serializer: KnownSchema | undefined
 
-  constructor(
-    private readonly formats: Pick<Formats, 'decode' | 'encode'>,
-    /** The schema that has serialized all values. */
-    private readonly serializer: KnownSchema | undefined,
-  ) {}
+  constructor(formats: Pick<Formats, 'decode' | 'encode'>, serializer: KnownSchema | undefined) {
+    this.formats = formats
+    this.serializer = serializer
+  }
 
   /** Returns the new value of each record. Tombstones are unchanged. @throws TypeError */
   async edit(rows: readonly SourceRecord[], edit: Edit): Promise<(Buffer | null)[]> {

@@ -1,15 +1,15 @@
-import { ErrorCode, KafkaError } from '../../../protocol/errors.js'
-import { encodedData } from '../../schema-registry/decoding/framing.js'
+import { ErrorCode, KafkaError } from '../../../protocol/errors.ts'
+import { encodedData } from '../../schema-registry/decoding/framing.ts'
 import {
   SCHEMA_TYPES,
   type SchemaReference,
   type SubjectSchema,
-} from '../../schema-registry/model.js'
-import type { SchemaRegistry } from '../../schema-registry/registry.js'
-import { unlessAbsent } from '../../schema-registry/registry-error.js'
-import { referredSubject } from '../../schema-registry/state/subject-name.js'
-import { objectAt, requireInteger } from '../values/record-seed.js'
-import type { RecordContent } from '../write/packed-records.js'
+} from '../../schema-registry/model.ts'
+import type { SchemaRegistry } from '../../schema-registry/registry.ts'
+import { unlessAbsent } from '../../schema-registry/registry-error.ts'
+import { referredSubject } from '../../schema-registry/state/subject-name.ts'
+import { objectAt, requireInteger } from '../values/record-seed.ts'
+import type { RecordContent } from '../write/packed-records.ts'
 
 const PARTS = ['key', 'value'] as const
 const TEXT_FIELDS = ['subject', 'guid', 'schemaType', 'schema']
@@ -50,11 +50,13 @@ export class SchemaCollector {
   readonly #missing = new Set<number | string>()
   readonly #exported = new Set<string>()
   #denial: string | undefined
+  private readonly registry: () => Promise<SchemaLookup>
+  private readonly topic: string
 
-  constructor(
-    private readonly registry: () => Promise<SchemaLookup>,
-    private readonly topic: string,
-  ) {}
+  constructor(registry: () => Promise<SchemaLookup>, topic: string) {
+    this.registry = registry
+    this.topic = topic
+  }
 
   get warnings(): string[] {
     if (this.#denial !== undefined)

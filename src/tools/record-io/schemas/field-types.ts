@@ -1,6 +1,6 @@
 /** Lists the top-level fields of a schema, which the columns of a table fill. */
-import type { SchemaSource } from '../../schema-registry/format.js'
-import type { SchemaType } from '../../schema-registry/model.js'
+import type { SchemaSource } from '../../schema-registry/format.ts'
+import type { SchemaType } from '../../schema-registry/model.ts'
 
 export interface SchemaFields {
   /** The types that each field accepts. All types that are written as text are `string`. */
@@ -14,10 +14,10 @@ export async function schemaFields(
 ): Promise<SchemaFields> {
   if (type === 'JSON') return jsonFields(JSON.parse(source.schema))
   if (type === 'AVRO') {
-    const { avro } = await import('../../schema-registry/avro/index.js')
+    const { avro } = await import('../../schema-registry/avro/index.ts')
     return { types: avro.fieldTypes(source) }
   }
-  const { protobuf } = await import('../../schema-registry/protobuf/index.js')
+  const { protobuf } = await import('../../schema-registry/protobuf/index.ts')
   return { types: protobuf.fieldTypes(source, message) }
 }
 

@@ -1,7 +1,7 @@
-import type { SchemaSource } from '../../schema-registry/format.js'
-import type { SchemaType } from '../../schema-registry/model.js'
-import { sourceOf } from '../../schema-registry/references.js'
-import { type ExportedSchema, versionKey } from './exported-schemas.js'
+import type { SchemaSource } from '../../schema-registry/format.ts'
+import type { SchemaType } from '../../schema-registry/model.ts'
+import { sourceOf } from '../../schema-registry/references.ts'
+import { type ExportedSchema, versionKey } from './exported-schemas.ts'
 
 /** A schema with its references, which need not be in a registry. */
 export interface KnownSchema {

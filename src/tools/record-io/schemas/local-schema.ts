@@ -2,9 +2,9 @@ import {
   type DecodedText,
   dataJob,
   type ReaderSchema,
-} from '../../schema-registry/decoding/data-job.js'
-import { encodedData } from '../../schema-registry/decoding/framing.js'
-import type { RecordData } from '../display/record-filter.js'
+} from '../../schema-registry/decoding/data-job.ts'
+import { encodedData } from '../../schema-registry/decoding/framing.ts'
+import type { RecordData } from '../display/record-filter.ts'
 
 type Results = readonly (DecodedText | undefined)[]
 type Payloads = readonly (Buffer | undefined)[]

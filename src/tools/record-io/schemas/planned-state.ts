@@ -1,8 +1,8 @@
-import type { SchemaSource } from '../../schema-registry/format.js'
-import type { SchemaReference, SubjectSchema } from '../../schema-registry/model.js'
-import { SchemaState } from '../../schema-registry/state/schema-state.js'
-import { referredSubject } from '../../schema-registry/state/subject-name.js'
-import { type ExportedSchema, versionKey } from './exported-schemas.js'
+import type { SchemaSource } from '../../schema-registry/format.ts'
+import type { SchemaReference, SubjectSchema } from '../../schema-registry/model.ts'
+import { SchemaState } from '../../schema-registry/state/schema-state.ts'
+import { referredSubject } from '../../schema-registry/state/subject-name.ts'
+import { type ExportedSchema, versionKey } from './exported-schemas.ts'
 
 /** The version of an Avro file's schema. */
 export const NEW_VERSION = 0
@@ -16,12 +16,11 @@ export class PlannedState extends SchemaState {
   readonly #planned: readonly SubjectSchema[]
   /** Cached, because the validator groups payloads by the identity of their version. */
   readonly #versions = new Map<string, readonly SubjectSchema[]>()
+  private readonly current: SchemaState
 
-  constructor(
-    private readonly current: SchemaState,
-    planned: readonly ExportedSchema[],
-  ) {
+  constructor(current: SchemaState, planned: readonly ExportedSchema[]) {
     super()
+    this.current = current
     this.settings = current.settings
     this.#planned = planned.map((each) => ({ ...each, timestamp: 0, deleted: false }))
   }

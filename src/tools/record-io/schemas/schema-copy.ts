@@ -4,11 +4,11 @@ import type {
   CompatibilityLevel,
   SchemaContent,
   SubjectSchema,
-} from '../../schema-registry/model.js'
-import type { SchemaRegistry } from '../../schema-registry/registry.js'
-import { RegistryError, unlessAbsent } from '../../schema-registry/registry-error.js'
-import { contextOf, referredSubject } from '../../schema-registry/state/subject-name.js'
-import { versionKey } from './exported-schemas.js'
+} from '../../schema-registry/model.ts'
+import type { SchemaRegistry } from '../../schema-registry/registry.ts'
+import { RegistryError, unlessAbsent } from '../../schema-registry/registry-error.ts'
+import { contextOf, referredSubject } from '../../schema-registry/state/subject-name.ts'
+import { versionKey } from './exported-schemas.ts'
 
 export interface CopiedVersion extends SchemaContent {
   readonly id: number

@@ -2,10 +2,10 @@ import {
   type EncodedData,
   encodedData,
   hasSizeOfLong,
-} from '../../schema-registry/decoding/framing.js'
-import { parseSubject } from '../../schema-registry/state/subject-name.js'
-import type { RecordContent } from '../write/packed-records.js'
-import type { ExportedSchema } from './exported-schemas.js'
+} from '../../schema-registry/decoding/framing.ts'
+import { parseSubject } from '../../schema-registry/state/subject-name.ts'
+import type { RecordContent } from '../write/packed-records.ts'
+import type { ExportedSchema } from './exported-schemas.ts'
 
 export const PARTS = ['key', 'value'] as const
 export type Part = (typeof PARTS)[number]

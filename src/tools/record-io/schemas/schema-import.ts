@@ -1,22 +1,22 @@
-import { withSchemaIds } from '../../schema-registry/decoding/framing.js'
-import type { SchemaSource } from '../../schema-registry/format.js'
-import type { Formats } from '../../schema-registry/formats.js'
-import type { SchemaContent, SchemaReference, SubjectSchema } from '../../schema-registry/model.js'
-import { fetchSource } from '../../schema-registry/references.js'
-import type { SchemaRegistry } from '../../schema-registry/registry.js'
-import { unlessAbsent } from '../../schema-registry/registry-error.js'
-import type { RemoteSchemas } from '../../schema-registry/remote-schemas.js'
-import { referredSubject } from '../../schema-registry/state/subject-name.js'
-import type { RecordSource, SourceRecord } from '../read/record-source.js'
-import { type ExportedSchema, versionKey } from './exported-schemas.js'
-import { registerWithId } from './schema-copy.js'
+import { withSchemaIds } from '../../schema-registry/decoding/framing.ts'
+import type { SchemaSource } from '../../schema-registry/format.ts'
+import type { Formats } from '../../schema-registry/formats.ts'
+import type { SchemaContent, SchemaReference, SubjectSchema } from '../../schema-registry/model.ts'
+import { fetchSource } from '../../schema-registry/references.ts'
+import type { SchemaRegistry } from '../../schema-registry/registry.ts'
+import { unlessAbsent } from '../../schema-registry/registry-error.ts'
+import type { RemoteSchemas } from '../../schema-registry/remote-schemas.ts'
+import { referredSubject } from '../../schema-registry/state/subject-name.ts'
+import type { RecordSource, SourceRecord } from '../read/record-source.ts'
+import { type ExportedSchema, versionKey } from './exported-schemas.ts'
+import { registerWithId } from './schema-copy.ts'
 import {
   type PrefixGroup,
   prefixGroups,
   type Renumbering,
   type RenumberingChoice,
   SchemaIdEvidence,
-} from './schema-id-evidence.js'
+} from './schema-id-evidence.ts'
 
 /** The registry that receives the schemas of an import. */
 export interface SchemaTarget {
@@ -34,13 +34,21 @@ export class SchemaImport {
   readonly #evidence = new Map<string, SchemaIdEvidence>()
   readonly #examined = new Set<number>()
   readonly #sources = new Map<number, SchemaSource>()
+  private readonly schemas: readonly ExportedSchema[]
+  private readonly records: RecordSource
+  private readonly target: SchemaTarget
+  private readonly choice: RenumberingChoice
 
   constructor(
-    private readonly schemas: readonly ExportedSchema[],
-    private readonly records: RecordSource,
-    private readonly target: SchemaTarget,
-    private readonly choice: RenumberingChoice,
+    schemas: readonly ExportedSchema[],
+    records: RecordSource,
+    target: SchemaTarget,
+    choice: RenumberingChoice,
   ) {
+    this.schemas = schemas
+    this.records = records
+    this.target = target
+    this.choice = choice
     this.#schemas = new Map(schemas.map((each) => [versionKey(each), each]))
   }
 

@@ -1,8 +1,8 @@
-import { requireNoWriteRule } from '../../schema-registry/contracts.js'
-import { framed } from '../../schema-registry/decoding/framing.js'
-import type { SchemaSource } from '../../schema-registry/format.js'
-import type { Formats } from '../../schema-registry/formats.js'
-import type { SchemaContent, SubjectSchema } from '../../schema-registry/model.js'
+import { requireNoWriteRule } from '../../schema-registry/contracts.ts'
+import { framed } from '../../schema-registry/decoding/framing.ts'
+import type { SchemaSource } from '../../schema-registry/format.ts'
+import type { Formats } from '../../schema-registry/formats.ts'
+import type { SchemaContent, SubjectSchema } from '../../schema-registry/model.ts'
 
 /** Limits on the values in one worker job, which must finish within its timeout. */
 const MAX_JOB_VALUES = 2000
@@ -25,12 +25,12 @@ export interface SubjectLookup {
 
 /** A value that is not valid JSON or does not match its schema. */
 export class InvalidValueError extends TypeError {
-  constructor(
-    /** The position of the value in the input. */
-    readonly index: number,
-    message: string,
-  ) {
+  /** The position of the value in the input. */
+  readonly index: number
+
+  constructor(index: number, message: string) {
     super(message)
+    this.index = index
   }
 }
 
@@ -44,14 +44,22 @@ export type WriterSchema = Pick<SubjectSchema, 'id' | 'schemaType'> &
 /** Serializes JSON text with a schema, as Confluent's serializers do. Numbers stay exact. */
 export class SchemaSerializer<Schema extends WriterSchema = SubjectSchema> {
   readonly #warningKinds = new Set<string>()
+  private readonly formats: Pick<Formats, 'encode'>
+  readonly schema: Schema
+  readonly source: SchemaSource
+  readonly message: string | undefined
 
   /** @throws RegistryError if the schema has a rule for writing */
   constructor(
-    private readonly formats: Pick<Formats, 'encode'>,
-    readonly schema: Schema,
-    readonly source: SchemaSource,
-    readonly message?: string,
+    formats: Pick<Formats, 'encode'>,
+    schema: Schema,
+    source: SchemaSource,
+    message?: string,
   ) {
+    this.formats = formats
+    this.schema = schema
+    this.source = source
+    this.message = message
     requireNoWriteRule(schema.ruleSet, schema.subject)
   }
 

@@ -1,15 +1,15 @@
-import { isUtf8 } from '../../../env/values.js'
-import { encodedData } from '../../schema-registry/decoding/framing.js'
-import type { RecordSource, SourceRecord } from '../read/record-source.js'
-import { schemaFields } from './field-types.js'
+import { isUtf8 } from '../../../env/values.ts'
+import { encodedData } from '../../schema-registry/decoding/framing.ts'
+import type { RecordSource, SourceRecord } from '../read/record-source.ts'
+import { schemaFields } from './field-types.ts'
 import {
   InvalidValueError,
   MismatchError,
   type SchemaSerializer,
   type WriterSchema,
-} from './schema-serializer.js'
-import { isStoredBytes } from './topic-schemas.js'
-import { RowConverter } from './typed-cells.js'
+} from './schema-serializer.ts'
+import { isStoredBytes } from './topic-schemas.ts'
+import { RowConverter } from './typed-cells.ts'
 
 type Serializer = SchemaSerializer<WriterSchema>
 

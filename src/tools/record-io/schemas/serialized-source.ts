@@ -1,14 +1,14 @@
-import { isUtf8 } from '../../../env/values.js'
-import type { RecordSource, SourceRecord } from '../read/record-source.js'
-import { schemaFields } from './field-types.js'
+import { isUtf8 } from '../../../env/values.ts'
+import type { RecordSource, SourceRecord } from '../read/record-source.ts'
+import { schemaFields } from './field-types.ts'
 import {
   InvalidValueError,
   MismatchError,
   type SchemaSerializer,
   type WriterSchema,
-} from './schema-serializer.js'
-import { isStoredBytes } from './topic-schemas.js'
-import { RowConverter } from './typed-cells.js'
+} from './schema-serializer.ts'
+import { isStoredBytes } from './topic-schemas.ts'
+import { RowConverter } from './typed-cells.ts'
 
 /** Enough to keep the workers busy while the next chunk is parsed. */
 const CHUNKS_AHEAD = 3

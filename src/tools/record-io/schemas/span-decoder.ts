@@ -1,8 +1,8 @@
-import type { RecordSpan } from '../../../protocol/records/record.js'
-import type { Json } from '../../../util/json.js'
-import { ID_END, prefixedId, SCHEMA_HEADER_SUFFIX } from '../../schema-registry/decoding/framing.js'
-import type { RangeDecoder, SchemaSource } from '../../schema-registry/format.js'
-import type { SchemaType } from '../../schema-registry/model.js'
+import type { RecordSpan } from '../../../protocol/records/record.ts'
+import type { Json } from '../../../util/json.ts'
+import { ID_END, prefixedId, SCHEMA_HEADER_SUFFIX } from '../../schema-registry/decoding/framing.ts'
+import type { RangeDecoder, SchemaSource } from '../../schema-registry/format.ts'
+import type { SchemaType } from '../../schema-registry/model.ts'
 
 /** Maximum number of schemas. The values of further ones take the general path. */
 const MAX_SCHEMAS = 1000
@@ -19,9 +19,12 @@ export class SpanDecoder {
   readonly #decoders = new Map<number, RangeDecoder | undefined>()
   #searched: Buffer | undefined
   #hasSchemaHeader = false
+  private readonly field: string | undefined
 
   /** @param field the only top-level field to decode (default: the whole value) */
-  constructor(private readonly field?: string) {}
+  constructor(field?: string) {
+    this.field = field
+  }
 
   needs(id: number): boolean {
     return !this.#decoders.has(id) && this.#decoders.size < MAX_SCHEMAS
@@ -52,7 +55,7 @@ export class SpanDecoder {
 }
 
 async function formatOf(type: SchemaType) {
-  if (type === 'AVRO') return (await import('../../schema-registry/avro/index.js')).avro
+  if (type === 'AVRO') return (await import('../../schema-registry/avro/index.ts')).avro
   if (type === 'JSON') return undefined
-  return (await import('../../schema-registry/protobuf/index.js')).protobuf
+  return (await import('../../schema-registry/protobuf/index.ts')).protobuf
 }

@@ -1,10 +1,10 @@
 // Reads subjects with all their versions from another registry.
 
-import { mapInBatches } from '../../../util/map-in-batches.js'
-import type { Config, SubjectSchema } from '../../schema-registry/model.js'
-import { unlessAbsent } from '../../schema-registry/registry-error.js'
-import { referredSubject } from '../../schema-registry/state/subject-name.js'
-import type { CopiedSubject, CopiedVersion } from './schema-copy.js'
+import { mapInBatches } from '../../../util/map-in-batches.ts'
+import type { Config, SubjectSchema } from '../../schema-registry/model.ts'
+import { unlessAbsent } from '../../schema-registry/registry-error.ts'
+import { referredSubject } from '../../schema-registry/state/subject-name.ts'
+import type { CopiedSubject, CopiedVersion } from './schema-copy.ts'
 
 type DeletedFilter = Readonly<Record<'deleted', boolean>>
 

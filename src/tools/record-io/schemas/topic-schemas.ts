@@ -1,8 +1,8 @@
 /** The rules by which a write uses the schemas of its topic without an option. */
-import { isUtf8 } from '../../../env/values.js'
-import { encodedData } from '../../schema-registry/decoding/framing.js'
-import { unlessAbsent } from '../../schema-registry/registry-error.js'
-import type { RecordSource, SourceRecord } from '../read/record-source.js'
+import { isUtf8 } from '../../../env/values.ts'
+import { encodedData } from '../../schema-registry/decoding/framing.ts'
+import { unlessAbsent } from '../../schema-registry/registry-error.ts'
+import type { RecordSource, SourceRecord } from '../read/record-source.ts'
 
 type Part = 'key' | 'value'
 

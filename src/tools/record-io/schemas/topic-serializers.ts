@@ -1,9 +1,9 @@
-import type { RecordSource } from '../read/record-source.js'
-import type { Part } from './schema-id-evidence.js'
-import { MismatchError, type SchemaSerializer } from './schema-serializer.js'
-import { withSerializedKeys } from './serialized-keys.js'
-import { serializedSource } from './serialized-source.js'
-import { defaultSchemaText, hasOwnEncoding } from './topic-schemas.js'
+import type { RecordSource } from '../read/record-source.ts'
+import type { Part } from './schema-id-evidence.ts'
+import { MismatchError, type SchemaSerializer } from './schema-serializer.ts'
+import { withSerializedKeys } from './serialized-keys.ts'
+import { serializedSource } from './serialized-source.ts'
+import { defaultSchemaText, hasOwnEncoding } from './topic-schemas.ts'
 
 /** The schema that an import would use for its keys or values. */
 export interface SerializerChoice {

@@ -1,13 +1,13 @@
 /** Converts CSV cells to the types of a schema's fields. */
 
-import { NANOS_PER_MS } from '../../../util/iso-8601.js'
-import { type Json, JsonNumber, parseJson, printJson } from '../../../util/json.js'
-import { unitNanos } from '../../schema-registry/decoding/typed-json.js'
-import { caseMatcher } from '../read/delimited-text.js'
-import { EXACT_JSON } from '../values/exact-records.js'
-import { FormattedNumbers } from '../values/formatted-numbers.js'
-import { isoDateTime } from '../values/timestamp.js'
-import type { SchemaFields } from './field-types.js'
+import { NANOS_PER_MS } from '../../../util/iso-8601.ts'
+import { type Json, JsonNumber, parseJson, printJson } from '../../../util/json.ts'
+import { unitNanos } from '../../schema-registry/decoding/typed-json.ts'
+import { caseMatcher } from '../read/delimited-text.ts'
+import { EXACT_JSON } from '../values/exact-records.ts'
+import { FormattedNumbers } from '../values/formatted-numbers.ts'
+import { isoDateTime } from '../values/timestamp.ts'
+import type { SchemaFields } from './field-types.ts'
 
 const NUMBER = /^(?:\+|(-))?(?=\.?\d)(\d*)(\.\d+)?(e[+-]?\d+)?$/i
 /** ISO 8601's basic format. As a number of days, it would be after the year 9999. */
@@ -31,8 +31,11 @@ interface Column {
 export class RowConverter {
   #columns: ReadonlyMap<string, Column> = new Map()
   readonly #numbers = new FormattedNumbers()
+  private readonly fields: SchemaFields
 
-  constructor(private readonly fields: SchemaFields) {}
+  constructor(fields: SchemaFields) {
+    this.fields = fields
+  }
 
   /** @throws TypeError for an ambiguous number or date */
   convert(at: string, cells: ReadonlyMap<string, string>): string {

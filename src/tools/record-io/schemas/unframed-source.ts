@@ -1,6 +1,6 @@
-import { encodedData, messagePath } from '../../schema-registry/decoding/framing.js'
-import type { SchemaType } from '../../schema-registry/model.js'
-import type { RecordSource } from '../read/record-source.js'
+import { encodedData, messagePath } from '../../schema-registry/decoding/framing.ts'
+import type { SchemaType } from '../../schema-registry/model.ts'
+import type { RecordSource } from '../read/record-source.ts'
 
 /** Removes the schema id and Protobuf's message indexes from values, for consumers without a registry. */
 export function unframedSource(source: RecordSource, type: SchemaType): RecordSource {

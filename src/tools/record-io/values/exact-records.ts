@@ -1,5 +1,5 @@
-import { requireHeapForJson } from '../../../env/process/json-memory.js'
-import { nodeEventLoop, runInSlices, WorkBudget } from '../../../env/time/scheduler.js'
+import { requireHeapForJson } from '../../../env/process/json-memory.ts'
+import { nodeEventLoop, runInSlices, WorkBudget } from '../../../env/time/scheduler.ts'
 import {
   isArray,
   isObject,
@@ -7,9 +7,9 @@ import {
   JsonNumber,
   parseJsonInSlices,
   printJson,
-} from '../../../util/json.js'
-import { fits } from '../../schema-registry/decoding/numbers.js'
-import { JsonText, type SeedValue } from './seed-value.js'
+} from '../../../util/json.ts'
+import { fits } from '../../schema-registry/decoding/numbers.ts'
+import { JsonText, type SeedValue } from './seed-value.ts'
 
 /** The depth leaves room for the structure around a value of 1000 levels, the reader's default. */
 export const EXACT_JSON = { rejectDuplicateKeys: true, maxDepth: 1010 } as const
@@ -21,11 +21,11 @@ export const TEMPLATE_FIELDS = ['template', 'recordTemplate'] as const
 
 /** A YAML scalar whose spelling is not JSON, such as `007` or `True`. `text` is its JSON form. */
 export class YamlScalar extends JsonNumber {
-  constructor(
-    json: string,
-    readonly written: string,
-  ) {
+  readonly written: string
+
+  constructor(json: string, written: string) {
     super(json)
+    this.written = written
   }
 }
 

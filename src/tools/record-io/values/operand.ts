@@ -4,15 +4,15 @@ import {
   NANOS_PER_DAY,
   parseDateTime,
   parseTime,
-} from '../../../util/iso-8601.js'
-import { isArray, type Json, JsonNumber, printJson } from '../../../util/json.js'
+} from '../../../util/iso-8601.ts'
+import { isArray, type Json, JsonNumber, printJson } from '../../../util/json.ts'
 import {
   type TemporalType,
   TypedScalar,
   unitNanos,
   type ValueType,
-} from '../../schema-registry/decoding/typed-json.js'
-import { compareDecimals, type Decimal, decimal } from '../../schema-registry/json/decimal.js'
+} from '../../schema-registry/decoding/typed-json.ts'
+import { compareDecimals, type Decimal, decimal } from '../../schema-registry/json/decimal.ts'
 
 /**
  * A number as for sorting, or NaN if the values differ but have no order. If they cannot be compared, a
@@ -29,13 +29,15 @@ export class Operand {
   readonly #number: Decimal | undefined
   readonly #double: number
   readonly #dateTime: DateTime | undefined
+  private readonly text: string
+  private readonly isQuoted: boolean
+  private readonly isOrdering: boolean
 
   /** @param isOrdering false for a test of equality */
-  constructor(
-    private readonly text: string,
-    private readonly isQuoted: boolean,
-    private readonly isOrdering: boolean,
-  ) {
+  constructor(text: string, isQuoted: boolean, isOrdering: boolean) {
+    this.text = text
+    this.isQuoted = isQuoted
+    this.isOrdering = isOrdering
     this.#number = isQuoted ? undefined : numberIn(text)
     this.#double = this.#number ? Number(text) : Number.NaN
     this.#dateTime = parseDateTime(text)

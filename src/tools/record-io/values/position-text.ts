@@ -1,10 +1,10 @@
 // Parses the positions and times that a user types, in a command or in a form. `label` names the option or the field.
 
-import { parseAge } from '../../../util/age.js'
-import { isUnsignedInteger } from '../../../util/input-values.js'
-import { hasImpossibleDay } from '../../../util/iso-8601.js'
-import { parseTimeOfDay, withLocalMidnight } from '../../../util/time-of-day.js'
-import { timestampMs } from './timestamp.js'
+import { parseAge } from '../../../util/age.ts'
+import { isUnsignedInteger } from '../../../util/input-values.ts'
+import { hasImpossibleDay } from '../../../util/iso-8601.ts'
+import { parseTimeOfDay, withLocalMidnight } from '../../../util/time-of-day.ts'
+import { timestampMs } from './timestamp.ts'
 
 export type TypedPosition =
   { readonly edge: 'oldest' | 'newest' } | { readonly offset: number } | { readonly timeMs: number }

@@ -1,6 +1,6 @@
-import { invalidKey } from '../../../util/key-path.js'
-import { kindOf, type SeedValue } from './seed-value.js'
-import { timestampMs } from './timestamp.js'
+import { invalidKey } from '../../../util/key-path.ts'
+import { kindOf, type SeedValue } from './seed-value.ts'
+import { timestampMs } from './timestamp.ts'
 
 /**
  * A record to produce. Keys and values other than strings, bytes and null are serialized as JSON.

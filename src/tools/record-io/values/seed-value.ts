@@ -1,5 +1,5 @@
-import { errorAt, invalidKey } from '../../../util/key-path.js'
-import { stringifySigned } from '../../../util/stringify.js'
+import { errorAt, invalidKey } from '../../../util/key-path.ts'
+import { stringifySigned } from '../../../util/stringify.ts'
 
 /** A string, bytes (`{ base64 }` in files) or a value to serialize as JSON. */
 export type SeedValue =
@@ -12,11 +12,14 @@ const OPAQUE = /^\[object (Map|Set|ArrayBuffer)\]$/
 
 /** A value from a file or a request, which never passes through JavaScript numbers or objects. */
 export class JsonText {
-  constructor(
-    readonly json: string,
-    /** The text to store if there is no schema. It differs for YAML scalars such as `007`. */
-    readonly written: string = json,
-  ) {}
+  readonly json: string
+  /** The text to store if there is no schema. It differs for YAML scalars such as `007`. */
+  readonly written: string
+
+  constructor(json: string, written: string = json) {
+    this.json = json
+    this.written = written
+  }
 }
 
 /** Whether a value is null or raw bytes, which need no serialization. */

@@ -1,7 +1,7 @@
 /** Parses timestamps by stated formats. `Date.parse` ignores some text and misreads zone names. */
-import { epochNanos, NANOS_PER_MS, parseDateTime } from '../../../util/iso-8601.js'
-import { fullYear } from './date-order.js'
-import { kindOf } from './seed-value.js'
+import { epochNanos, NANOS_PER_MS, parseDateTime } from '../../../util/iso-8601.ts'
+import { fullYear } from './date-order.ts'
+import { kindOf } from './seed-value.ts'
 
 const MONTHS = ['jan', 'feb', 'mar', 'apr', 'may', 'jun', 'jul', 'aug', 'sep', 'oct', 'nov', 'dec']
 /** The North American zones of RFC 2822. */

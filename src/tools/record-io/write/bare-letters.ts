@@ -1,11 +1,11 @@
-import { contentBytes } from '../../../protocol/records/record.js'
-import { groupBy } from '../../../util/group-by.js'
-import type { Brokers } from '../../cluster-client/brokers.js'
-import type { Origin } from './dead-letter-headers.js'
-import { readOriginals } from './original-records.js'
-import { PackedRecords, type RecordContent } from './packed-records.js'
-import { countTopic, topicCounts } from './resend-rules.js'
-import { addResent, requireWithinLimits, SelectedRecords } from './resend-selection.js'
+import { contentBytes } from '../../../protocol/records/record.ts'
+import { groupBy } from '../../../util/group-by.ts'
+import type { Brokers } from '../../cluster-client/brokers.ts'
+import type { Origin } from './dead-letter-headers.ts'
+import { readOriginals } from './original-records.ts'
+import { PackedRecords, type RecordContent } from './packed-records.ts'
+import { countTopic, topicCounts } from './resend-rules.ts'
+import { addResent, requireWithinLimits, SelectedRecords } from './resend-selection.ts'
 
 interface BareLetter {
   /** The letter's name in errors. */
@@ -19,8 +19,11 @@ export class BareLetters {
   /** By the place of their letter. */
   readonly #originals = new Map<string, RecordContent>()
   #bytes = 0
+  private readonly sourceTopic: string
 
-  constructor(private readonly sourceTopic: string) {}
+  constructor(sourceTopic: string) {
+    this.sourceTopic = sourceTopic
+  }
 
   /** Notes a record if it is such a letter. @throws TypeError if there are too many */
   add({ records }: SelectedRecords, row: number, origin: Origin): void {

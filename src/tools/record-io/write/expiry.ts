@@ -1,8 +1,8 @@
 // The one rule for records that a topic's retention would delete as soon as they are loaded: a new topic
 // gets no such limit, and an existing one refuses the load.
 
-import { withAdvice } from '../../../util/error-message.js'
-import { type Problem, problemError } from '../../../util/key-path.js'
+import { withAdvice } from '../../../util/error-message.ts'
+import { type Problem, problemError } from '../../../util/key-path.ts'
 
 /** A topic config by which the next retention check can delete records of an input. */
 export interface Expiry extends Problem {

@@ -1,6 +1,6 @@
-import { ErrorCode, type ErrorName, errorName, KafkaError } from '../../../protocol/errors.js'
-import { addToMessage, withAdvice } from '../../../util/error-message.js'
-import { ERROR_REMEDIES } from '../../protocol-reference/error-remedies.js'
+import { ErrorCode, type ErrorName, errorName, KafkaError } from '../../../protocol/errors.ts'
+import { addToMessage, withAdvice } from '../../../util/error-message.ts'
+import { ERROR_REMEDIES } from '../../protocol-reference/error-remedies.ts'
 
 /** After any other error, the batch may have been appended. */
 const REJECTIONS: readonly ErrorCode[] = [

@@ -1,7 +1,7 @@
-import { incrementSequence } from '../../../protocol/records/batch.js'
-import { partitionName } from '../../../protocol/topic-partition.js'
-import type { Admin } from '../../admin/admin.js'
-import type { BatchIdentity } from './topic-writer.js'
+import { incrementSequence } from '../../../protocol/records/batch.ts'
+import { partitionName } from '../../../protocol/topic-partition.ts'
+import type { Admin } from '../../admin/admin.ts'
+import type { BatchIdentity } from './topic-writer.ts'
 
 /**
  * Assigns sequence numbers per partition, so that brokers can deduplicate retried batches (KIP-98).
@@ -9,11 +9,13 @@ import type { BatchIdentity } from './topic-writer.js'
 export class IdempotentProducer {
   /** Next sequence number by topic and partition. */
   readonly #sequences = new Map<string, number>()
+  private readonly producerId: number
+  private readonly producerEpoch: number
 
-  private constructor(
-    private readonly producerId: number,
-    private readonly producerEpoch: number,
-  ) {}
+  private constructor(producerId: number, producerEpoch: number) {
+    this.producerId = producerId
+    this.producerEpoch = producerEpoch
+  }
 
   /** @throws KafkaError */
   static async create(admin: Admin): Promise<IdempotentProducer> {

@@ -1,5 +1,5 @@
-import { samsaCommand, shellOption } from '../../../util/shell-quote.js'
-import { flagOf, ROW_OPTIONS, type RowOptions, withoutTabs } from '../read/row-options.js'
+import { samsaCommand, shellOption } from '../../../util/shell-quote.ts'
+import { flagOf, ROW_OPTIONS, type RowOptions, withoutTabs } from '../read/row-options.ts'
 
 /** Returns a `samsa import` command for a shell. @param more other options, already quoted */
 export function importCommand(

@@ -1,10 +1,10 @@
-import { isUtf8 } from '../../../env/values.js'
-import { encodedData } from '../../schema-registry/decoding/framing.js'
-import type { Formats } from '../../schema-registry/formats.js'
-import type { RecordSource } from '../read/record-source.js'
-import type { ExportedSchema } from '../schemas/exported-schemas.js'
-import { exportedSchema, type KnownSchema } from '../schemas/known-schema.js'
-import type { RecordContent } from './packed-records.js'
+import { isUtf8 } from '../../../env/values.ts'
+import { encodedData } from '../../schema-registry/decoding/framing.ts'
+import type { Formats } from '../../schema-registry/formats.ts'
+import type { RecordSource } from '../read/record-source.ts'
+import type { ExportedSchema } from '../schemas/exported-schemas.ts'
+import { exportedSchema, type KnownSchema } from '../schemas/known-schema.ts'
+import type { RecordContent } from './packed-records.ts'
 
 const PREVIEW_RECORDS = 5
 

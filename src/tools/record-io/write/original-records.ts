@@ -1,11 +1,11 @@
-import { yieldToEventLoop } from '../../../env/time/scheduler.js'
-import { ErrorCode, KafkaError } from '../../../protocol/errors.js'
-import type { LogRecord } from '../../../protocol/records/index.js'
-import type { TopicPartition } from '../../../protocol/topic-partition.js'
-import { partitionOffsets } from '../../admin/inspect/offsets.js'
-import type { Brokers } from '../../cluster-client/brokers.js'
-import { PartitionScan, type Visit } from '../../cluster-client/consumer/partition-scan.js'
-import { partitionsOf } from '../../cluster-client/metadata.js'
+import { yieldToEventLoop } from '../../../env/time/scheduler.ts'
+import { ErrorCode, KafkaError } from '../../../protocol/errors.ts'
+import type { LogRecord } from '../../../protocol/records/index.ts'
+import type { TopicPartition } from '../../../protocol/topic-partition.ts'
+import { partitionOffsets } from '../../admin/inspect/offsets.ts'
+import type { Brokers } from '../../cluster-client/brokers.ts'
+import { PartitionScan, type Visit } from '../../cluster-client/consumer/partition-scan.ts'
+import { partitionsOf } from '../../cluster-client/metadata.ts'
 
 /** Offsets that are further apart are fetched separately. */
 const MAX_GAP = 1000

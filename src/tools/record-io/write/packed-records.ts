@@ -1,8 +1,8 @@
-import { type RecordList, sizeOfContent, writeContent } from '../../../protocol/records/builder.js'
-import { type LogRecord, readContent } from '../../../protocol/records/record.js'
-import { VarintReader } from '../../../protocol/records/varint.js'
-import { GrowingBuffer, RangeCopier } from '../../../util/growing-buffer.js'
-import { partitionForKey } from '../../cluster-client/partitioner.js'
+import { type RecordList, sizeOfContent, writeContent } from '../../../protocol/records/builder.ts'
+import { type LogRecord, readContent } from '../../../protocol/records/record.ts'
+import { VarintReader } from '../../../protocol/records/varint.ts'
+import { GrowingBuffer, RangeCopier } from '../../../util/growing-buffer.ts'
+import { partitionForKey } from '../../cluster-client/partitioner.ts'
 
 /** The bytes of a record. */
 export type RecordContent = Pick<LogRecord, 'key' | 'value' | 'headers'>
@@ -202,11 +202,12 @@ export class PackedRecords {
 export class PackedList implements RecordList {
   readonly count: number
   readonly #copier = new RangeCopier()
+  private readonly records: PackedRecords
+  private readonly rows: readonly number[]
 
-  constructor(
-    private readonly records: PackedRecords,
-    private readonly rows: readonly number[],
-  ) {
+  constructor(records: PackedRecords, rows: readonly number[]) {
+    this.records = records
+    this.rows = rows
     this.count = rows.length
   }
 

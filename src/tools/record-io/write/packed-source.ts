@@ -1,8 +1,8 @@
 // Converts between the two forms of an input: record objects, and packed records.
 
-import { groupByTopic } from '../../../protocol/topic-partition.js'
-import type { RecordSource, SourceRecord } from '../read/record-source.js'
-import { PackedRecords, type PackedSource, type TopicRows } from './packed-records.js'
+import { groupByTopic } from '../../../protocol/topic-partition.ts'
+import type { RecordSource, SourceRecord } from '../read/record-source.ts'
+import { PackedRecords, type PackedSource, type TopicRows } from './packed-records.ts'
 
 /** The number of records that become objects together. */
 const CHUNK_ROWS = 1000

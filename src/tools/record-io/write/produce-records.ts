@@ -1,11 +1,11 @@
-import { WorkBudget } from '../../../env/time/scheduler.js'
-import { HEADER_SIZE } from '../../../protocol/records/index.js'
-import type { Brokers } from '../../cluster-client/brokers.js'
-import type { RecordSeed } from '../values/record-seed.js'
-import { bytesOf, wellFormed } from '../values/seed-value.js'
-import { timestampMs } from '../values/timestamp.js'
-import { PackedRecords, type PreparedRecord, type RecordContent } from './packed-records.js'
-import { type ProducedBatch, type TargetTopic, TopicWriter } from './topic-writer.js'
+import { WorkBudget } from '../../../env/time/scheduler.ts'
+import { HEADER_SIZE } from '../../../protocol/records/index.ts'
+import type { Brokers } from '../../cluster-client/brokers.ts'
+import type { RecordSeed } from '../values/record-seed.ts'
+import { bytesOf, wellFormed } from '../values/seed-value.ts'
+import { timestampMs } from '../values/timestamp.ts'
+import { PackedRecords, type PreparedRecord, type RecordContent } from './packed-records.ts'
+import { type ProducedBatch, type TargetTopic, TopicWriter } from './topic-writer.ts'
 
 /** The number of records that are converted or validated without yielding to the event loop. */
 const RECORDS_PER_STEP = 1000

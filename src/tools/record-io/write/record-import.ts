@@ -1,22 +1,22 @@
-import type { Problem } from '../../../util/key-path.js'
-import { visibleTopicConfigs } from '../../admin/configs.js'
-import type { Brokers } from '../../cluster-client/brokers.js'
-import { knownTopic } from '../../cluster-client/metadata.js'
-import { requireNoOtherWriter } from '../../schema-registry/administration.js'
-import { requireNoWriteRule } from '../../schema-registry/contracts.js'
-import { encodedData, setSchemaId } from '../../schema-registry/decoding/framing.js'
-import type { SchemaRegistry } from '../../schema-registry/registry.js'
-import { unlessAbsent } from '../../schema-registry/registry-error.js'
-import type { RecordSource } from '../read/record-source.js'
-import { ExportedSchemas } from '../schemas/exported-schemas.js'
-import type { RenumberingChoice } from '../schemas/schema-id-evidence.js'
-import { isLocal, SchemaImport, type SchemaTarget } from '../schemas/schema-import.js'
-import type { Expiry } from './expiry.js'
-import type { FailedWrite } from './failure-report.js'
-import type { PackedSource } from './packed-records.js'
-import { packed, unpacked } from './packed-source.js'
-import { RecordSummary, type TopicConfigs, validatedParts } from './record-summary.js'
-import type { ValidationOptions } from './topic-validation.js'
+import type { Problem } from '../../../util/key-path.ts'
+import { visibleTopicConfigs } from '../../admin/configs.ts'
+import type { Brokers } from '../../cluster-client/brokers.ts'
+import { knownTopic } from '../../cluster-client/metadata.ts'
+import { requireNoOtherWriter } from '../../schema-registry/administration.ts'
+import { requireNoWriteRule } from '../../schema-registry/contracts.ts'
+import { encodedData, setSchemaId } from '../../schema-registry/decoding/framing.ts'
+import type { SchemaRegistry } from '../../schema-registry/registry.ts'
+import { unlessAbsent } from '../../schema-registry/registry-error.ts'
+import type { RecordSource } from '../read/record-source.ts'
+import { ExportedSchemas } from '../schemas/exported-schemas.ts'
+import type { RenumberingChoice } from '../schemas/schema-id-evidence.ts'
+import { isLocal, SchemaImport, type SchemaTarget } from '../schemas/schema-import.ts'
+import type { Expiry } from './expiry.ts'
+import type { FailedWrite } from './failure-report.ts'
+import type { PackedSource } from './packed-records.ts'
+import { packed, unpacked } from './packed-source.ts'
+import { RecordSummary, type TopicConfigs, validatedParts } from './record-summary.ts'
+import type { ValidationOptions } from './topic-validation.ts'
 import {
   type Identify,
   Partitioner,
@@ -24,8 +24,8 @@ import {
   roundsOf,
   TopicWriter,
   type TrackBatch,
-} from './topic-writer.js'
-import { type Batch, type ResumeAdvice, WriteProgress } from './write-progress.js'
+} from './topic-writer.ts'
+import { type Batch, type ResumeAdvice, WriteProgress } from './write-progress.ts'
 
 /** A topic as it will be when the records are written. */
 export interface ImportTopic {
@@ -82,8 +82,11 @@ export class RecordImport {
   #renumbering: RenumberingChoice = {}
   #hasPartitions = false
   #progress: WriteProgress | undefined
+  private readonly source: RecordSource
 
-  private constructor(private readonly source: RecordSource) {}
+  private constructor(source: RecordSource) {
+    this.source = source
+  }
 
   /** Reads and validates the whole input. @throws TypeError */
   static async read(source: RecordSource, onRead?: (count: number) => void): Promise<RecordImport> {
@@ -216,7 +219,7 @@ export class RecordImport {
       ),
     )
     if (topics.size === 0) return []
-    const { validateRecords } = await import('./topic-validation.js')
+    const { validateRecords } = await import('./topic-validation.ts')
     const input = {
       source: this.source,
       topics,

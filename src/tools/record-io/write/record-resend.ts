@@ -1,13 +1,13 @@
 // Produces stored records again with their keys, values and headers.
 
-import type { TimeRange } from '../../cluster-client/consumer/time-range.js'
-import { knownTopic } from '../../cluster-client/metadata.js'
-import { BareLetters } from './bare-letters.js'
-import { originOf } from './dead-letter-headers.js'
-import type { IdempotentProducer } from './idempotent-producer.js'
-import type { TopicRows } from './packed-records.js'
-import { describeTarget, type ImportTopic, RecordImport, type SendBatch } from './record-import.js'
-import { RejectedRecordError } from './record-summary.js'
+import type { TimeRange } from '../../cluster-client/consumer/time-range.ts'
+import { knownTopic } from '../../cluster-client/metadata.ts'
+import { BareLetters } from './bare-letters.ts'
+import { originOf } from './dead-letter-headers.ts'
+import type { IdempotentProducer } from './idempotent-producer.ts'
+import type { TopicRows } from './packed-records.ts'
+import { describeTarget, type ImportTopic, RecordImport, type SendBatch } from './record-import.ts'
+import { RejectedRecordError } from './record-summary.ts'
 import {
   countTopic,
   fixedPartition,
@@ -15,18 +15,18 @@ import {
   misplacedWarnings,
   retryWarnings,
   type TopicCount,
-} from './resend-rules.js'
-import type { ResendSelection, SelectedRecords } from './resend-selection.js'
+} from './resend-rules.ts'
+import type { ResendSelection, SelectedRecords } from './resend-selection.ts'
 import {
   requireSameSource,
   type SelectedRange,
   selectionOf,
   sourceSuffix,
   withoutSource,
-} from './resend-token.js'
-import { type NextTurn, RoundRobin, withoutRoundRobin } from './round-robin.js'
-import type { ValidationOptions } from './topic-validation.js'
-import { type ResumeAdvice, WriteProgress } from './write-progress.js'
+} from './resend-token.ts'
+import { type NextTurn, RoundRobin, withoutRoundRobin } from './round-robin.ts'
+import type { ValidationOptions } from './topic-validation.ts'
+import { type ResumeAdvice, WriteProgress } from './write-progress.ts'
 
 /** Records that have passed the checks of their target topics. */
 export interface ResendPlan {
@@ -75,11 +75,12 @@ class RecordResend {
   #retryCount = 0
   /** The number of records whose original partition does not exist in their topic. */
   #misplacedCount = 0
+  private readonly selection: ResendSelection
+  private readonly options: ResendOptions
 
-  constructor(
-    private readonly selection: ResendSelection,
-    private readonly options: ResendOptions,
-  ) {
+  constructor(selection: ResendSelection, options: ResendOptions) {
+    this.selection = selection
+    this.options = options
     const first = selectionOf(options.resume)
     if (first?.isFixed)
       this.#fixedRanges = new Map(first.ranges.map((each) => [each.partition, each]))

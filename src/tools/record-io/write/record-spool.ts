@@ -1,7 +1,7 @@
-import { ScratchFile } from '../../../env/disk/scratch-file.js'
-import { deserialize, serialize } from '../../../env/process/heap.js'
-import type { SourceRecord } from '../read/record-source.js'
-import type { PackedRecords } from './packed-records.js'
+import { ScratchFile } from '../../../env/disk/scratch-file.ts'
+import { deserialize, serialize } from '../../../env/process/heap.ts'
+import type { SourceRecord } from '../read/record-source.ts'
+import type { PackedRecords } from './packed-records.ts'
 
 const MAX_MEMORY_BYTES = 16 * 1024 * 1024
 
@@ -15,8 +15,11 @@ export type ReadPacked<T> = (target: PackedRecords) => Promise<T>
 export class RecordSpool {
   #bytes = 0
   #file: ScratchFile | undefined
+  private readonly maxMemoryBytes
 
-  constructor(private readonly maxMemoryBytes = MAX_MEMORY_BYTES) {}
+  constructor(maxMemoryBytes = MAX_MEMORY_BYTES) {
+    this.maxMemoryBytes = maxMemoryBytes
+  }
 
   /** Retains only the place, the topic and the content of each record. Calls must not overlap. */
   add(rows: readonly SourceRecord[]): Promise<SpooledBlock> {

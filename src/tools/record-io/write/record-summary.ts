@@ -1,9 +1,9 @@
-import { ErrorCode, errorName, KafkaError } from '../../../protocol/errors.js'
-import { buildBatch, CompressionType } from '../../../protocol/records/index.js'
-import { invalidKey, keyProblem, type Problem } from '../../../util/key-path.js'
-import type { Expiry } from './expiry.js'
-import type { PreparedRecord, TopicRows } from './packed-records.js'
-import { sizeBound } from './produce-records.js'
+import { ErrorCode, errorName, KafkaError } from '../../../protocol/errors.ts'
+import { buildBatch, CompressionType } from '../../../protocol/records/index.ts'
+import { invalidKey, keyProblem, type Problem } from '../../../util/key-path.ts'
+import type { Expiry } from './expiry.ts'
+import type { PreparedRecord, TopicRows } from './packed-records.ts'
+import { sizeBound } from './produce-records.ts'
 
 /** Limits the partitions of a topic that is created only because a record names a high one. */
 const MAX_IMPLIED_PARTITIONS = 1000
@@ -216,13 +216,12 @@ const limit = (text: string | null | undefined): number =>
 
 /** A topic would reject a record. */
 export class RejectedRecordError extends KafkaError {
+  readonly keyPath: string
+
   /** @param keyPath the record's place in its input */
-  constructor(
-    readonly keyPath: string,
-    code: ErrorCode,
-    message: string,
-  ) {
+  constructor(keyPath: string, code: ErrorCode, message: string) {
     super(code, message)
+    this.keyPath = keyPath
   }
 }
 

@@ -1,8 +1,8 @@
 // The partitions and warnings of records that are produced again, with or without edits.
 
-import { counted } from '../../../util/format.js'
-import { ATTEMPTS_HEADER, type Origin } from './dead-letter-headers.js'
-import type { RecordContent } from './packed-records.js'
+import { counted } from '../../../util/format.ts'
+import { ATTEMPTS_HEADER, type Origin } from './dead-letter-headers.ts'
+import type { RecordContent } from './packed-records.ts'
 
 export interface TopicCount {
   readonly topic: string

@@ -1,9 +1,9 @@
-import { contentBytes, type RecordSpan } from '../../../protocol/records/record.js'
-import { type Origin, originOf } from './dead-letter-headers.js'
-import { PackedRecords, type RecordContent } from './packed-records.js'
-import type { ReadPacked, RecordSpool } from './record-spool.js'
-import { countTopic, type TopicCount, topicCounts } from './resend-rules.js'
-import { MAX_BATCH_BYTES } from './topic-writer.js'
+import { contentBytes, type RecordSpan } from '../../../protocol/records/record.ts'
+import { type Origin, originOf } from './dead-letter-headers.ts'
+import { PackedRecords, type RecordContent } from './packed-records.ts'
+import type { ReadPacked, RecordSpool } from './record-spool.ts'
+import { countTopic, type TopicCount, topicCounts } from './resend-rules.ts'
+import { MAX_BATCH_BYTES } from './topic-writer.ts'
 
 /** The limits of the records that are held in memory. */
 const MAX_RECORDS = 100_000
@@ -21,11 +21,10 @@ export function requireWithinLimits(count: number, bytes: number): void {
 export class SelectedRecords {
   /** The name of every header that matters to a resend contains this word. */
   #mayHaveOrigins: boolean | undefined
+  readonly records: PackedRecords
 
-  constructor(
-    sourceTopic: string,
-    readonly records: PackedRecords,
-  ) {
+  constructor(sourceTopic: string, records: PackedRecords) {
+    this.records = records
     records.placeOf = (row) =>
       `offset ${records.positionOf(row)} of ${sourceTopic}-${records.sourceOf(row)}`
   }
@@ -67,12 +66,14 @@ export class ResendSelection {
   readonly #open = new PackedRecords()
   readonly #blocks: ReadPacked<undefined>[] = []
   readonly #loaded = new PackedRecords()
+  readonly sourceTopic: string
+  private readonly spool: RecordSpool | undefined
 
   /** @param spool without it, the selection is held in memory, and is limited */
-  constructor(
-    readonly sourceTopic: string,
-    private readonly spool?: RecordSpool,
-  ) {}
+  constructor(sourceTopic: string, spool?: RecordSpool) {
+    this.sourceTopic = sourceTopic
+    this.spool = spool
+  }
 
   /** @throws TypeError if the selection exceeds a limit */
   add(partition: number, offset: number, content: RecordContent): void {

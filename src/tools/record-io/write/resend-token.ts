@@ -2,9 +2,9 @@
 // for each partition with selected records. `TO` is empty if the selection may grow. `@FROM_UNTIL` follows if the
 // records were tested against a time range, which could be relative.
 
-import type { OffsetRange } from '../../cluster-client/consumer/fetched-records.js'
-import type { TimeRange } from '../../cluster-client/consumer/time-range.js'
-import { shortId } from './write-progress.js'
+import type { OffsetRange } from '../../cluster-client/consumer/fetched-records.ts'
+import type { TimeRange } from '../../cluster-client/consumer/time-range.ts'
+import { shortId } from './write-progress.ts'
 
 const SUFFIX = /\+([\w-]{6})((?:,\d+=\d+-\d*)*)(?:@(-?\d+)?_(-?\d+))?$/
 

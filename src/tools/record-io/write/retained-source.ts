@@ -1,7 +1,7 @@
-import type { RecordSource, SourceRecord } from '../read/record-source.js'
-import { PackedRecords, type PackedSource } from './packed-records.js'
-import { type PlacedRecords, RecordPacker, topicRowsOf, unpacked } from './packed-source.js'
-import type { ReadPacked, RecordSpool } from './record-spool.js'
+import type { RecordSource, SourceRecord } from '../read/record-source.ts'
+import { PackedRecords, type PackedSource } from './packed-records.ts'
+import { type PlacedRecords, RecordPacker, topicRowsOf, unpacked } from './packed-source.ts'
+import type { ReadPacked, RecordSpool } from './record-spool.ts'
 
 /** A larger input is parsed again, because the temporary directory may be in memory. */
 const MAX_BYTES = 1024 * 1024 * 1024
@@ -17,12 +17,15 @@ export class RetainedSource {
   /** The records, after a complete pass that has retained them. */
   packed: PackedSource | undefined
   #fits = true
+  private readonly input: RecordSource
+  private readonly spool: RecordSpool
+  private readonly maxBytes
 
-  constructor(
-    private readonly input: RecordSource,
-    private readonly spool: RecordSpool,
-    private readonly maxBytes = MAX_BYTES,
-  ) {}
+  constructor(input: RecordSource, spool: RecordSpool, maxBytes = MAX_BYTES) {
+    this.input = input
+    this.spool = spool
+    this.maxBytes = maxBytes
+  }
 
   readonly source: RecordSource = () =>
     this.packed ? unpacked(this.packed)() : this.#readAndRetain()

@@ -1,33 +1,33 @@
 // Applies the broker's schema validation to records before any of them is written.
 
-import type { SchemaCheck } from '../../../broker/schema-validator.js'
-import { silentLogger } from '../../../env/logger.js'
-import { systemClocks } from '../../../env/time/clock.js'
-import { yieldToEventLoop } from '../../../env/time/scheduler.js'
-import { ConfigResourceType } from '../../../metadata/config/resource.js'
-import { STRATEGY_PACKAGE, VALIDATION_SETTING } from '../../../metadata/config/schema-validation.js'
-import { ErrorCode, KafkaError } from '../../../protocol/errors.js'
-import { buildBatch, HEADER_SIZE } from '../../../protocol/records/index.js'
-import { groupByTopic } from '../../../protocol/topic-partition.js'
-import { describeConfigs } from '../../admin/configs.js'
-import type { Brokers } from '../../cluster-client/brokers.js'
-import { fetchMetadata } from '../../cluster-client/metadata.js'
-import { setSchemaId } from '../../schema-registry/decoding/framing.js'
-import { Formats } from '../../schema-registry/formats.js'
-import { SchemasLog } from '../../schema-registry/schemas-log.js'
-import type { SchemaState } from '../../schema-registry/state/schema-state.js'
-import { DEFAULT_CONTEXT } from '../../schema-registry/state/subject-name.js'
-import type { RejectedRecord } from '../../schema-registry/validation/batch-check.js'
-import { BatchCheck, type BatchCheckOptions } from '../../schema-registry/validation/batch-check.js'
-import { SubjectLookup } from '../../schema-registry/validation/subject-lookup.js'
-import type { RecordSource, SourceRecord } from '../read/record-source.js'
-import type { ExportedSchema } from '../schemas/exported-schemas.js'
-import { NEW_VERSION, PlannedState } from '../schemas/planned-state.js'
-import type { RenumberingChoice } from '../schemas/schema-id-evidence.js'
-import { batches } from './produce-records.js'
-import { rejection, type TopicConfigs, validatedParts } from './record-summary.js'
-import { MAX_BATCH_BYTES } from './topic-writer.js'
-import { type SerializerAdvice, withNextStep } from './validation-advice.js'
+import type { SchemaCheck } from '../../../broker/schema-validator.ts'
+import { silentLogger } from '../../../env/logger.ts'
+import { systemClocks } from '../../../env/time/clock.ts'
+import { yieldToEventLoop } from '../../../env/time/scheduler.ts'
+import { ConfigResourceType } from '../../../metadata/config/resource.ts'
+import { STRATEGY_PACKAGE, VALIDATION_SETTING } from '../../../metadata/config/schema-validation.ts'
+import { ErrorCode, KafkaError } from '../../../protocol/errors.ts'
+import { buildBatch, HEADER_SIZE } from '../../../protocol/records/index.ts'
+import { groupByTopic } from '../../../protocol/topic-partition.ts'
+import { describeConfigs } from '../../admin/configs.ts'
+import type { Brokers } from '../../cluster-client/brokers.ts'
+import { fetchMetadata } from '../../cluster-client/metadata.ts'
+import { setSchemaId } from '../../schema-registry/decoding/framing.ts'
+import { Formats } from '../../schema-registry/formats.ts'
+import { SchemasLog } from '../../schema-registry/schemas-log.ts'
+import type { SchemaState } from '../../schema-registry/state/schema-state.ts'
+import { DEFAULT_CONTEXT } from '../../schema-registry/state/subject-name.ts'
+import type { RejectedRecord } from '../../schema-registry/validation/batch-check.ts'
+import { BatchCheck, type BatchCheckOptions } from '../../schema-registry/validation/batch-check.ts'
+import { SubjectLookup } from '../../schema-registry/validation/subject-lookup.ts'
+import type { RecordSource, SourceRecord } from '../read/record-source.ts'
+import type { ExportedSchema } from '../schemas/exported-schemas.ts'
+import { NEW_VERSION, PlannedState } from '../schemas/planned-state.ts'
+import type { RenumberingChoice } from '../schemas/schema-id-evidence.ts'
+import { batches } from './produce-records.ts'
+import { rejection, type TopicConfigs, validatedParts } from './record-summary.ts'
+import { MAX_BATCH_BYTES } from './topic-writer.ts'
+import { type SerializerAdvice, withNextStep } from './validation-advice.ts'
 
 const MAX_NAMED_RECORDS = 5
 
@@ -121,13 +121,16 @@ interface InvalidRecord extends RejectedRecord {
 class InputCheck {
   /** The provisional id of an Avro file's schema. */
   readonly #avroId: number
+  private readonly input: ValidationInput
+  private readonly current: SchemaState
+  private readonly formats: Formats
+  private readonly decodes: boolean
 
-  constructor(
-    private readonly input: ValidationInput,
-    private readonly current: SchemaState,
-    private readonly formats: Formats,
-    private readonly decodes: boolean,
-  ) {
+  constructor(input: ValidationInput, current: SchemaState, formats: Formats, decodes: boolean) {
+    this.input = input
+    this.current = current
+    this.formats = formats
+    this.decodes = decodes
     this.#avroId =
       1 + Math.max(current.lastId(DEFAULT_CONTEXT), ...input.schemas.map(({ id }) => id))
   }

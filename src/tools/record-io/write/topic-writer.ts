@@ -1,19 +1,19 @@
-import { hasCode } from '../../../client/retry.js'
-import { yieldToEventLoop } from '../../../env/time/scheduler.js'
-import { ErrorCode, errorName, KafkaError } from '../../../protocol/errors.js'
-import { isMemoryFull } from '../../../protocol/memory-full.js'
-import { buildBatchOf } from '../../../protocol/records/builder.js'
+import { hasCode } from '../../../client/retry.ts'
+import { yieldToEventLoop } from '../../../env/time/scheduler.ts'
+import { ErrorCode, errorName, KafkaError } from '../../../protocol/errors.ts'
+import { isMemoryFull } from '../../../protocol/memory-full.ts'
+import { buildBatchOf } from '../../../protocol/records/builder.ts'
 import {
   type BatchInput,
   CompressionType,
   HEADER_SIZE,
   incrementSequence,
-} from '../../../protocol/records/index.js'
-import type { ProduceResponse } from '../../../protocol/schema/produce.js'
-import type { Brokers } from '../../cluster-client/brokers.js'
-import { IDEMPOTENT_ROUTE, PLAIN_ROUTE, sendBatches } from '../../cluster-client/produce.js'
-import { RejectedRetryError, UnsentBatchError } from './failure-report.js'
-import { PackedList, type PackedRecords } from './packed-records.js'
+} from '../../../protocol/records/index.ts'
+import type { ProduceResponse } from '../../../protocol/schema/produce.ts'
+import type { Brokers } from '../../cluster-client/brokers.ts'
+import { IDEMPOTENT_ROUTE, PLAIN_ROUTE, sendBatches } from '../../cluster-client/produce.ts'
+import { RejectedRetryError, UnsentBatchError } from './failure-report.ts'
+import { PackedList, type PackedRecords } from './packed-records.ts'
 
 /** The last version that does not add partitions to a transaction implicitly (KIP-890). */
 const PRODUCE_VERSION = 11
@@ -69,8 +69,11 @@ export type TrackBatch = (
  */
 export class Partitioner {
   #turn = 0
+  readonly partitions: number
 
-  constructor(readonly partitions: number) {}
+  constructor(partitions: number) {
+    this.partitions = partitions
+  }
 
   partitionOf(records: PackedRecords, row: number): number {
     const { partitions } = this
@@ -142,15 +145,23 @@ interface EncodedBatch extends PartitionRows {
  */
 export class TopicWriter {
   #maxBatchBytes: number
+  private readonly brokers: Brokers
+  private readonly topic: TargetTopic
+  /** Supplies missing timestamps. */
+  private readonly nowMs: () => number
+  /** By default, batches have no producer id. */
+  private readonly identify: Identify
 
   constructor(
-    private readonly brokers: Brokers,
-    private readonly topic: TargetTopic,
-    /** Supplies missing timestamps. */
-    private readonly nowMs: () => number,
-    /** By default, batches have no producer id. */
-    private readonly identify: Identify = () => ({}),
+    brokers: Brokers,
+    topic: TargetTopic,
+    nowMs: () => number,
+    identify: Identify = () => ({}),
   ) {
+    this.brokers = brokers
+    this.topic = topic
+    this.nowMs = nowMs
+    this.identify = identify
     this.#maxBatchBytes = Math.min(topic.maxBatchBytes ?? MAX_BATCH_BYTES, MAX_BATCH_BYTES)
   }
 

@@ -1,6 +1,6 @@
-import { samsaCommand, shellOption } from '../../../util/shell-quote.js'
-import type { RejectedRecord } from '../../schema-registry/validation/batch-check.js'
-import type { ExportedSchema } from '../schemas/exported-schemas.js'
+import { samsaCommand, shellOption } from '../../../util/shell-quote.ts'
+import type { RejectedRecord } from '../../schema-registry/validation/batch-check.ts'
+import type { ExportedSchema } from '../schemas/exported-schemas.ts'
 
 /** Returns the instruction for serializing keys or values, or undefined if the caller has no such option. */
 export type SerializerAdvice = (part: 'key' | 'value', subject: string) => string | undefined

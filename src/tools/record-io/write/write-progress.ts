@@ -1,6 +1,6 @@
-import { addFailureReport, type FailedWrite, isRejection } from './failure-report.js'
-import type { PackedRecords } from './packed-records.js'
-import type { PartitionRows } from './topic-writer.js'
+import { addFailureReport, type FailedWrite, isRejection } from './failure-report.ts'
+import type { PackedRecords } from './packed-records.ts'
+import type { PartitionRows } from './topic-writer.ts'
 
 /** The input's name, and for each target `/TOPIC:PARTITIONS:ID` with a list of `,ROUTE=POSITION`. */
 const TOKEN = /^[\w.-]+(\/[\w.-]+:\d+(:[\w-]+)?(,\d+(:\d+)?=\d+)+)*$/
@@ -43,17 +43,17 @@ export class WriteProgress {
   #inFlight: Batch | undefined
   /** The digest of a file's written rows; undefined if it is unknown. */
   #digest: number | undefined = 0
+  private readonly input: string
+  private readonly targets: Targets
 
   /**
    * @param input a name that distinguishes the input from those that a token does not fit
    * @param token the progress of an earlier attempt
    * @throws TypeError if the token is invalid, or does not fit
    */
-  constructor(
-    private readonly input: string,
-    private readonly targets: Targets,
-    token?: string,
-  ) {
+  constructor(input: string, targets: Targets, token?: string) {
+    this.input = input
+    this.targets = targets
     if (token !== undefined) this.#restore(token)
   }
 

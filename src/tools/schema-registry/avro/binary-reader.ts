@@ -1,4 +1,4 @@
-import { isUtf8Range } from '../decoding/utf8.js'
+import { isUtf8Range } from '../decoding/utf8.ts'
 
 /** A varint of up to this number of bits is exact as a `number`. */
 const MAX_NUMBER_SCALE = 2 ** 49
@@ -6,14 +6,17 @@ const MAX_NUMBER_SCALE = 2 ** 49
 /** Reads the primitives of Avro's binary encoding. The methods throw an Error for malformed data. */
 export class BinaryReader {
   #at: number
+  private readonly bytes: Buffer
+  private readonly start
+  private readonly end
+  private readonly maxBytes
 
   /** @param maxBytes limits a file's row, whose end is unknown */
-  constructor(
-    private readonly bytes: Buffer,
-    private readonly start = 0,
-    private readonly end = bytes.length,
-    private readonly maxBytes = Number.POSITIVE_INFINITY,
-  ) {
+  constructor(bytes: Buffer, start = 0, end = bytes.length, maxBytes = Number.POSITIVE_INFINITY) {
+    this.bytes = bytes
+    this.start = start
+    this.end = end
+    this.maxBytes = maxBytes
     this.#at = start
   }
 

@@ -1,6 +1,6 @@
-import { PairMap } from './pairs.js'
-import { hasSameName, isPromotion, writtenField } from './resolution.js'
-import type { EnumSchema, FixedSchema, NamedSchema, RecordSchema, Schema } from './schema.js'
+import { PairMap } from './pairs.ts'
+import { hasSameName, isPromotion, writtenField } from './resolution.ts'
+import type { EnumSchema, FixedSchema, NamedSchema, RecordSchema, Schema } from './schema.ts'
 
 /** Maximum number of reported mismatches. A reused type repeats its mismatches. */
 const MAX_MISMATCHES = 1000

@@ -1,7 +1,7 @@
-import { isObject, type Json, JsonNumber } from '../../../util/json.js'
-import { TypedScalar } from '../decoding/typed-json.js'
-import { decimal } from '../json/decimal.js'
-import type { FixedSchema, Primitive } from './schema.js'
+import { isObject, type Json, JsonNumber } from '../../../util/json.ts'
+import { TypedScalar } from '../decoding/typed-json.ts'
+import { decimal } from '../json/decimal.ts'
+import type { FixedSchema, Primitive } from './schema.ts'
 
 export type DecimalSchema = Primitive | FixedSchema
 type Bytes = Buffer | { readonly problem: string }

@@ -1,18 +1,18 @@
-import { doubleText, javaFloat } from '../../../metadata/config/java-text.js'
-import { isObject, type Json, JsonNumber } from '../../../util/json.js'
-import { SizeLimitError } from '../../../util/text.js'
+import { doubleText, javaFloat } from '../../../metadata/config/java-text.ts'
+import { isObject, type Json, JsonNumber } from '../../../util/json.ts'
+import { SizeLimitError } from '../../../util/text.ts'
 import {
   floatJson,
   integerJson,
   NamedBranch,
   type TemporalType,
   TypedScalar,
-} from '../decoding/typed-json.js'
-import { BinaryReader } from './binary-reader.js'
-import { scalarBranch } from './encode.js'
-import { logicalTypeOf, toReadable } from './logical-values.js'
-import type { ArraySchema, Field, MapSchema, RecordSchema, Schema, UnionSchema } from './schema.js'
-import { acceptsKeys, namedBranch, typeName } from './unions.js'
+} from '../decoding/typed-json.ts'
+import { BinaryReader } from './binary-reader.ts'
+import { scalarBranch } from './encode.ts'
+import { logicalTypeOf, toReadable } from './logical-values.ts'
+import type { ArraySchema, Field, MapSchema, RecordSchema, Schema, UnionSchema } from './schema.ts'
+import { acceptsKeys, namedBranch, typeName } from './unions.ts'
 
 /** Maximum number of values, beyond one for each byte read. Nulls and empty records take no bytes. */
 const MAX_EMPTY_VALUES = 100_000
@@ -117,14 +117,18 @@ class Decoder {
   valueCount = 0
   namesLength = 0
   #depth = 0
+  private readonly input: BinaryReader
+  private readonly isAvroJson: boolean
+  /** The text of a file's row has no type, which would cost a copy as JSON. */
+  private readonly isRow
+  private readonly maxValues
 
-  constructor(
-    private readonly input: BinaryReader,
-    private readonly isAvroJson: boolean,
-    /** The text of a file's row has no type, which would cost a copy as JSON. */
-    private readonly isRow = false,
-    private readonly maxValues = MAX_VALUES,
-  ) {}
+  constructor(input: BinaryReader, isAvroJson: boolean, isRow = false, maxValues = MAX_VALUES) {
+    this.input = input
+    this.isAvroJson = isAvroJson
+    this.isRow = isRow
+    this.maxValues = maxValues
+  }
 
   value(schema: Schema): Json {
     this.#count()

@@ -1,6 +1,6 @@
-import { isArray, isObject, type Json, type JsonObject, printJson } from './json.js'
-import { PairMap } from './pairs.js'
-import type { Field, ForwardReference, RecordSchema, Schema } from './schema.js'
+import { isArray, isObject, type Json, type JsonObject, printJson } from './json.ts'
+import { PairMap } from './pairs.ts'
+import type { Field, ForwardReference, RecordSchema, Schema } from './schema.ts'
 
 const MAX_SHOWN = 100
 

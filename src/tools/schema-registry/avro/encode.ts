@@ -1,4 +1,4 @@
-import { listed } from '../../../util/format.js'
+import { listed } from '../../../util/format.ts'
 import {
   isArray,
   isObject,
@@ -6,21 +6,21 @@ import {
   JsonNumber,
   type JsonObject,
   printJson,
-} from '../../../util/json.js'
-import { exactInteger, nearestFloat } from '../decoding/numbers.js'
-import type { Warn } from '../format.js'
-import { BinaryWriter } from './binary-writer.js'
-import { byteStringWarning, type DecimalSchema } from './decimals.js'
-import type { Json as SchemaJson } from './json.js'
+} from '../../../util/json.ts'
+import { exactInteger, nearestFloat } from '../decoding/numbers.ts'
+import type { Warn } from '../format.ts'
+import { BinaryWriter } from './binary-writer.ts'
+import { byteStringWarning, type DecimalSchema } from './decimals.ts'
+import type { Json as SchemaJson } from './json.ts'
 import {
   type Converted,
   fromReadable,
   isAmbiguous,
   logicalTypeOf,
   logicalWarning,
-} from './logical-values.js'
-import type { Field, RecordSchema, Schema, UnionSchema } from './schema.js'
-import { candidates, namedBranch, typeName } from './unions.js'
+} from './logical-values.ts'
+import type { Field, RecordSchema, Schema, UnionSchema } from './schema.ts'
+import { candidates, namedBranch, typeName } from './unions.ts'
 
 /** Includes values that were tried against a non-matching union branch. */
 const MIN_STEPS = 1_000_000
@@ -70,11 +70,13 @@ class Encoder {
   #isDefault = false
   /** Whether a union is being matched by its fields, so that none may be skipped. */
   #isMatching = false
+  private readonly isAvroJson: boolean
+  private readonly maxSteps
 
-  constructor(
-    private readonly isAvroJson: boolean,
-    private readonly maxSteps = MIN_STEPS,
-  ) {}
+  constructor(isAvroJson: boolean, maxSteps = MIN_STEPS) {
+    this.isAvroJson = isAvroJson
+    this.maxSteps = maxSteps
+  }
 
   write(schema: Schema, value: Json | undefined, path: string, depth: number): boolean {
     if (++this.#steps > this.maxSteps)

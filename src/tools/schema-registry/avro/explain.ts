@@ -1,10 +1,10 @@
-import { listText } from '../../../util/format.js'
-import { agesOf, type Finding } from '../format.js'
-import { printJson } from './json.js'
-import { logicalTypeOf } from './logical-values.js'
-import { PairMap } from './pairs.js'
-import { AmbiguousField, readingType, writtenField } from './resolution.js'
-import { type EnumSchema, type Field, isNamed, type RecordSchema, type Schema } from './schema.js'
+import { listText } from '../../../util/format.ts'
+import { agesOf, type Finding } from '../format.ts'
+import { printJson } from './json.ts'
+import { logicalTypeOf } from './logical-values.ts'
+import { PairMap } from './pairs.ts'
+import { AmbiguousField, readingType, writtenField } from './resolution.ts'
+import { type EnumSchema, type Field, isNamed, type RecordSchema, type Schema } from './schema.ts'
 
 /** Maximum number of compared type pairs. */
 const MAX_PAIRS = 1_000_000
@@ -46,8 +46,10 @@ class Explanation {
   readonly #waiting: Pair[] = []
   readonly #seen = new PairMap<Schema, Schema, true>()
   readonly #ages: ReturnType<typeof agesOf>
+  private readonly isReaderNew: boolean
 
-  constructor(private readonly isReaderNew: boolean) {
+  constructor(isReaderNew: boolean) {
+    this.isReaderNew = isReaderNew
     this.#ages = agesOf(isReaderNew)
   }
 

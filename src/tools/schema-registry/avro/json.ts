@@ -4,7 +4,7 @@ import {
   type JsonObject as GenericJsonObject,
   JsonError,
   valueBuilder,
-} from '../../../util/json.js'
+} from '../../../util/json.ts'
 
 /**
  * JSON as Jackson reads and writes it, because Avro schemas must round-trip byte for byte: integers of any

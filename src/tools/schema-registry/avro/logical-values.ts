@@ -1,9 +1,9 @@
-import { epochNanos, parseDateTime, parseTime } from '../../../util/iso-8601.js'
-import { type Json, JsonNumber } from '../../../util/json.js'
-import { TypedScalar, unitNanos } from '../decoding/typed-json.js'
-import { type DecimalSchema, decimalBytes, decimalJson, decimalWarning } from './decimals.js'
-import { isLogical } from './logical.js'
-import type { Primitive, Schema } from './schema.js'
+import { epochNanos, parseDateTime, parseTime } from '../../../util/iso-8601.ts'
+import { type Json, JsonNumber } from '../../../util/json.ts'
+import { TypedScalar, unitNanos } from '../decoding/typed-json.ts'
+import { type DecimalSchema, decimalBytes, decimalJson, decimalWarning } from './decimals.ts'
+import { isLogical } from './logical.ts'
+import type { Primitive, Schema } from './schema.ts'
 
 const UUID = /^[\da-f]{8}(-?[\da-f]{4}){3}-?[\da-f]{12}$/i
 const UUID_BYTES = 16

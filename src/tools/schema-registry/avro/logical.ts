@@ -1,4 +1,4 @@
-import type { Schema } from './schema.js'
+import type { Schema } from './schema.ts'
 
 const MAX_DIGITS = 2 ** 31 - 1
 

@@ -1,8 +1,8 @@
-import { shortestFloat } from '../decoding/numbers.js'
-import { deeper, isArray, isObject, type Json, type JsonObject } from './json.js'
-import { isLogical } from './logical.js'
-import { sorted } from './same.js'
-import type { Field, Name, NamedSchema, Schema } from './schema.js'
+import { shortestFloat } from '../decoding/numbers.ts'
+import { deeper, isArray, isObject, type Json, type JsonObject } from './json.ts'
+import { isLogical } from './logical.ts'
+import { sorted } from './same.ts'
+import type { Field, Name, NamedSchema, Schema } from './schema.ts'
 
 /**
  * Normalizes a schema as Confluent Schema Registry does: full names, sorted attributes, and no empty

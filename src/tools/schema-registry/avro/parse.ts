@@ -1,9 +1,9 @@
-import { DefaultValidator, defaultError } from './defaults.js'
-import { isArray, isObject, type Json, type JsonObject, parseJson } from './json.js'
-import { inside, invalid, type SchemaLocation } from './location.js'
-import { aliasesOf, attributesOf, checkNumbers, doubleOf, textOf } from './properties.js'
-import { RecordResolver } from './record-resolver.js'
-import { isSame } from './same.js'
+import { DefaultValidator, defaultError } from './defaults.ts'
+import { isArray, isObject, type Json, type JsonObject, parseJson } from './json.ts'
+import { inside, invalid, type SchemaLocation } from './location.ts'
+import { aliasesOf, attributesOf, checkNumbers, doubleOf, textOf } from './properties.ts'
+import { RecordResolver } from './record-resolver.ts'
+import { isSame } from './same.ts'
 import {
   type ArraySchema,
   type EnumSchema,
@@ -17,7 +17,7 @@ import {
   type NamedSchema,
   type Schema,
   type UnionSchema,
-} from './schema.js'
+} from './schema.ts'
 
 const SCHEMA_PROPERTIES: ReadonlySet<string> = new Set([
   'doc',

@@ -1,5 +1,5 @@
-import { deeper, type JsonObject, printJson, printString } from './json.js'
-import { type Field, type Name, type NamedSchema, type Schema, TYPES } from './schema.js'
+import { deeper, type JsonObject, printJson, printString } from './json.ts'
+import { type Field, type Name, type NamedSchema, type Schema, TYPES } from './schema.ts'
 
 /** The context in which a schema is printed. */
 interface PrintContext {

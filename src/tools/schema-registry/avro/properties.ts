@@ -1,5 +1,5 @@
-import { isArray, isObject, type Json, type JsonObject } from './json.js'
-import { invalid, type SchemaLocation } from './location.js'
+import { isArray, isObject, type Json, type JsonObject } from './json.ts'
+import { invalid, type SchemaLocation } from './location.ts'
 
 const NONE: JsonObject = new Map()
 

@@ -1,5 +1,5 @@
-import { DefaultValidator, defaultError, type TypeResolution } from './defaults.js'
-import type { ForwardReference, RecordSchema, Schema } from './schema.js'
+import { DefaultValidator, defaultError, type TypeResolution } from './defaults.ts'
+import type { ForwardReference, RecordSchema, Schema } from './schema.ts'
 
 /** Maximum length of a chain of forward references. */
 const MAX_DEPTH = 1000

@@ -1,5 +1,5 @@
 /** The rules of "Schema Resolution" in the Avro specification. */
-import type { Field, NamedSchema, RecordSchema, Schema } from './schema.js'
+import type { Field, NamedSchema, RecordSchema, Schema } from './schema.ts'
 
 /** The writer types that each reader type accepts by promotion. */
 const PROMOTIONS: Partial<Record<Schema['type'], readonly Schema['type'][]>> = {

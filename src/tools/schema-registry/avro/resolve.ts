@@ -1,10 +1,10 @@
-import { BinaryReader } from './binary-reader.js'
-import { BinaryWriter } from './binary-writer.js'
-import { skipValue } from './decode.js'
-import { encodeValue } from './encode.js'
-import { readingType, writtenField } from './resolution.js'
-import type { EnumSchema, Field, RecordSchema, Schema } from './schema.js'
-import { typeName } from './unions.js'
+import { BinaryReader } from './binary-reader.ts'
+import { BinaryWriter } from './binary-writer.ts'
+import { skipValue } from './decode.ts'
+import { encodeValue } from './encode.ts'
+import { readingType, writtenField } from './resolution.ts'
+import type { EnumSchema, Field, RecordSchema, Schema } from './schema.ts'
+import { typeName } from './unions.ts'
 
 /** Maximum size of a converted value. Defaults take bytes that the written value does not have. */
 const MAX_RESOLVED_MIB = 32

@@ -1,6 +1,6 @@
-import { isArray, isObject, type Json, type JsonObject, printJson } from './json.js'
-import { PairMap } from './pairs.js'
-import type { Field, Schema } from './schema.js'
+import { isArray, isObject, type Json, type JsonObject, printJson } from './json.ts'
+import { PairMap } from './pairs.ts'
+import type { Field, Schema } from './schema.ts'
 
 type Seen = PairMap<Schema, Schema, true>
 

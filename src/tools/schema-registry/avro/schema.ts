@@ -1,5 +1,5 @@
-import type { Json, JsonObject } from './json.js'
-import type { SchemaLocation } from './location.js'
+import type { Json, JsonObject } from './json.ts'
+import type { SchemaLocation } from './location.ts'
 
 export const PRIMITIVES = [
   'null',

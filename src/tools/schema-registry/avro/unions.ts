@@ -1,9 +1,9 @@
 /** The rules that select a union branch for a JSON value. */
-import { isObject, type Json, JsonNumber, type JsonObject } from '../../../util/json.js'
-import { fits } from '../decoding/numbers.js'
-import { isNumeric } from './decimals.js'
-import { isUuid, logicalTypeOf } from './logical-values.js'
-import { isNamed, type Schema, type UnionSchema } from './schema.js'
+import { isObject, type Json, JsonNumber, type JsonObject } from '../../../util/json.ts'
+import { fits } from '../decoding/numbers.ts'
+import { isNumeric } from './decimals.ts'
+import { isUuid, logicalTypeOf } from './logical-values.ts'
+import { isNamed, type Schema, type UnionSchema } from './schema.ts'
 
 /** How a branch reads a value, in order of preference. */
 const Rank = { NULL: 0, UNCHANGED: 1, BYTES: 2, CONVERTED: 3, DOUBLE: 4, LAST: 5 } as const

@@ -1,11 +1,11 @@
-import { heapLimitBytes } from '../../../env/process/heap.js'
-import { requireHeapForJson } from '../../../env/process/json-memory.js'
-import type { Job } from '../../../env/threads/executor.js'
-import { isUtf8 } from '../../../env/values.js'
-import { type Json, parseJson, printJson } from '../../../util/json.js'
-import type { AvroForm, SchemaSource } from '../format.js'
-import type { SchemaType } from '../model.js'
-import { type ValueTypes, valueTypes } from './typed-json.js'
+import { heapLimitBytes } from '../../../env/process/heap.ts'
+import { requireHeapForJson } from '../../../env/process/json-memory.ts'
+import type { Job } from '../../../env/threads/executor.ts'
+import { isUtf8 } from '../../../env/values.ts'
+import { type Json, parseJson, printJson } from '../../../util/json.ts'
+import type { AvroForm, SchemaSource } from '../format.ts'
+import type { SchemaType } from '../model.ts'
+import { type ValueTypes, valueTypes } from './typed-json.ts'
 
 /** The schema of a consumer, which can differ from that of the data. */
 export interface ReaderSchema {
@@ -60,7 +60,7 @@ const printed = (value: Json, { withTypes }: DataWork): DecodedJson =>
 /** Each decoder is loaded on first use. */
 const DECODERS: Readonly<Record<SchemaType, (work: DataWork) => Promise<Decoder>>> = {
   AVRO: async () => {
-    const { avro } = await import('../avro/index.js')
+    const { avro } = await import('../avro/index.ts')
     return {
       decode: (work, data) => printed(avro.decode(work.source, data, work), work),
       resolve: (work, data, reader) =>
@@ -70,7 +70,7 @@ const DECODERS: Readonly<Record<SchemaType, (work: DataWork) => Promise<Decoder>
   JSON: async ({ reader }) => {
     const validator =
       reader?.type === 'JSON'
-        ? (await import('../json/index.js')).json.validator(reader.source)
+        ? (await import('../json/index.ts')).json.validator(reader.source)
         : undefined
     return {
       decode: (_, data) => {
@@ -88,7 +88,7 @@ const DECODERS: Readonly<Record<SchemaType, (work: DataWork) => Promise<Decoder>
     }
   },
   PROTOBUF: async () => {
-    const { protobuf } = await import('../protobuf/index.js')
+    const { protobuf } = await import('../protobuf/index.ts')
     const decodeAs = (
       work: DataWork,
       path: readonly number[],

@@ -1,9 +1,9 @@
-import type { Formats } from '../formats.js'
-import type { SubjectSchema } from '../model.js'
-import type { SchemaRegistry } from '../registry.js'
-import { RegistryError } from '../registry-error.js'
-import type { DecodedText, DecodeOptions } from './data-job.js'
-import { type EncodedData, hasSizeOfLong } from './framing.js'
+import type { Formats } from '../formats.ts'
+import type { SubjectSchema } from '../model.ts'
+import type { SchemaRegistry } from '../registry.ts'
+import { RegistryError } from '../registry-error.ts'
+import type { DecodedText, DecodeOptions } from './data-job.ts'
+import { type EncodedData, hasSizeOfLong } from './framing.ts'
 
 /** The schema lookups that decoding needs. */
 export type Schemas = Pick<SchemaRegistry, 'schemaById' | 'schemaByGuid' | 'source'>

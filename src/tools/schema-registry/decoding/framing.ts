@@ -1,6 +1,6 @@
-import type { LogRecord } from '../../../protocol/records/index.js'
-import type { RecordSpan } from '../../../protocol/records/record.js'
-import { VarintReader } from '../../../protocol/records/varint.js'
+import type { LogRecord } from '../../../protocol/records/index.ts'
+import type { RecordSpan } from '../../../protocol/records/record.ts'
+import { VarintReader } from '../../../protocol/records/varint.ts'
 
 /** A key or value written by a schema registry serializer. */
 export interface EncodedData {

@@ -1,5 +1,5 @@
-import type { JsonNumber } from '../../../util/json.js'
-import { decimal } from '../json/decimal.js'
+import type { JsonNumber } from '../../../util/json.ts'
+import { decimal } from '../json/decimal.ts'
 
 /** A number with a larger exponent exceeds every fixed-size integer type. */
 const MAX_INTEGER_EXPONENT = 20

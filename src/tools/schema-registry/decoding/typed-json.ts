@@ -1,5 +1,5 @@
 /** JSON that retains the schema types of its values, so that filters need not infer them from text. */
-import { NANOS_PER_DAY, NANOS_PER_MS } from '../../../util/iso-8601.js'
+import { NANOS_PER_DAY, NANOS_PER_MS } from '../../../util/iso-8601.ts'
 import {
   buildJson,
   isArray,
@@ -9,8 +9,8 @@ import {
   JsonNumber,
   printJson,
   quoted,
-} from '../../../util/json.js'
-import { shortestFloat } from './numbers.js'
+} from '../../../util/json.ts'
+import { shortestFloat } from './numbers.ts'
 
 /** Avro's logical types for dates and times, whose values are numbers. */
 export type TemporalType =
@@ -38,11 +38,13 @@ export type ValueTypes = ReadonlyMap<number, ValueType | 'branch' | FieldAliases
 
 /** A string or number with its schema type. `text` is its JSON form. */
 export class TypedScalar extends JsonNumber {
-  constructor(
-    readonly type: ValueType,
-    readonly value: string | JsonNumber,
-  ) {
+  readonly type: ValueType
+  readonly value: string | JsonNumber
+
+  constructor(type: ValueType, value: string | JsonNumber) {
     super(typeof value === 'string' ? quoted(value) : value.text)
+    this.type = type
+    this.value = value
   }
 }
 
@@ -51,11 +53,11 @@ export class NamedBranch extends Map<string, Json> {}
 
 /** An object whose members a path can also select by other names. */
 export class AliasedObject extends Map<string, Json> {
-  constructor(
-    members: Iterable<readonly [string, Json]> | undefined,
-    readonly aliases: FieldAliases,
-  ) {
+  readonly aliases: FieldAliases
+
+  constructor(members: Iterable<readonly [string, Json]> | undefined, aliases: FieldAliases) {
     super(members)
+    this.aliases = aliases
   }
 }
 

@@ -1,4 +1,4 @@
-import { isUtf8 } from '../../../env/values.js'
+import { isUtf8 } from '../../../env/values.ts'
 
 /** Up to this length, a loop is faster than creating a view for Node's check. */
 const MAX_SHORT_LENGTH = 128

@@ -1,8 +1,8 @@
-import { requireHeapForJson } from '../../../env/process/json-memory.js'
-import type { Job } from '../../../env/threads/executor.js'
-import { type Json, JsonError, parseJson } from '../../../util/json.js'
-import type { AvroForm, SchemaSource, Warn } from '../format.js'
-import type { SchemaType } from '../model.js'
+import { requireHeapForJson } from '../../../env/process/json-memory.ts'
+import type { Job } from '../../../env/threads/executor.ts'
+import { type Json, JsonError, parseJson } from '../../../util/json.ts'
+import type { AvroForm, SchemaSource, Warn } from '../format.ts'
+import type { SchemaType } from '../model.ts'
 
 /** Values to encode with one schema. */
 export interface ValueWork extends Pick<AvroForm, 'isAvroJson'> {
@@ -34,18 +34,18 @@ const JSON_OPTIONS = { rejectDuplicateKeys: true, maxNumberLength: 1000 }
 /** Each encoder is loaded on first use. */
 const ENCODERS: Readonly<Record<SchemaType, (work: ValueWork, warn: Warn) => Promise<Encode>>> = {
   AVRO: async ({ source, isAvroJson }, warn) => {
-    const { avro } = await import('../avro/index.js')
+    const { avro } = await import('../avro/index.ts')
     return (value) => avro.encode(source, value, warn, isAvroJson)
   },
   JSON: async ({ source }) => {
-    const validator = (await import('../json/index.js')).json.validator(source)
+    const validator = (await import('../json/index.ts')).json.validator(source)
     return (value, text) => {
       validator.validate(value, text.length)
       return Buffer.from(text)
     }
   },
   PROTOBUF: async ({ source, message }) => {
-    const { protobuf } = await import('../protobuf/index.js')
+    const { protobuf } = await import('../protobuf/index.ts')
     return protobuf.encoder(source, message)
   },
 }

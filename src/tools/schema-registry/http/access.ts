@@ -1,20 +1,20 @@
-import type { HttpClient, HttpHead } from '../../../env/net/http.js'
-import type { Random } from '../../../env/random.js'
-import { isSameSecret } from '../../../env/secret.js'
-import { pause } from '../../../env/time/clock.js'
-import { ANONYMOUS } from '../../../network/handler.js'
-import { userPrincipal } from '../../../network/principal.js'
-import type { BrokerServer } from '../../../node/broker-server.js'
-import { aclName } from '../../../security/acl/acl-codes.js'
-import { AclOperation, ResourceType } from '../../../security/authorizer.js'
-import { authenticateHttp } from '../../../security/sasl/http-authentication.js'
-import type { SaslServer } from '../../../security/sasl/sasl-server.js'
-import { isError } from '../../../util/realms.js'
-import type { RegistryDenial } from '../../diagnostics/history/registry-history.js'
-import { requireHost, requireSameOrigin } from '../../http/admission.js'
-import { HttpError } from '../../http/http-error.js'
-import { RegistryError } from '../registry-error.js'
-import type { RegistryRoute } from './registry-route.js'
+import type { HttpClient, HttpHead } from '../../../env/net/http.ts'
+import type { Random } from '../../../env/random.ts'
+import { isSameSecret } from '../../../env/secret.ts'
+import { pause } from '../../../env/time/clock.ts'
+import { ANONYMOUS } from '../../../network/handler.ts'
+import { userPrincipal } from '../../../network/principal.ts'
+import type { BrokerServer } from '../../../node/broker-server.ts'
+import { aclName } from '../../../security/acl/acl-codes.ts'
+import { AclOperation, ResourceType } from '../../../security/authorizer.ts'
+import { authenticateHttp } from '../../../security/sasl/http-authentication.ts'
+import type { SaslServer } from '../../../security/sasl/sasl-server.ts'
+import { isError } from '../../../util/realms.ts'
+import type { RegistryDenial } from '../../diagnostics/history/registry-history.ts'
+import { requireHost, requireSameOrigin } from '../../http/admission.ts'
+import { HttpError } from '../../http/http-error.ts'
+import { RegistryError } from '../registry-error.ts'
+import type { RegistryRoute } from './registry-route.ts'
 
 /** ACLs on this topic govern access to the registry. */
 const TOPIC = '_schemas'
@@ -32,25 +32,30 @@ interface Session {
 }
 
 export class DeniedError extends RegistryError {
-  constructor(readonly denial: RegistryDenial) {
+  readonly denial: RegistryDenial
+
+  constructor(denial: RegistryDenial) {
     const { principal, operation, resourceName } = denial
     super(
       403,
       DENIED,
       `${principal} is denied: the operation ${aclName('operation', operation)} on the topic ${resourceName} is required`,
     )
+    this.denial = denial
   }
 }
 
 /** Applies the broker's authentication and ACLs to registry requests. */
 export class RegistryAccess {
   readonly #sessions = new WeakMap<HttpClient, Session>()
+  private readonly server: () => BrokerServer
+  private readonly random: Random
 
   /** @param server returns a broker; called for each request. It may throw NotRunningError */
-  constructor(
-    private readonly server: () => BrokerServer,
-    private readonly random: Random,
-  ) {}
+  constructor(server: () => BrokerServer, random: Random) {
+    this.server = server
+    this.random = random
+  }
 
   /**
    * Checks the headers before the body is read.

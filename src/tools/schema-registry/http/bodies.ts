@@ -8,8 +8,8 @@ import {
   oneOf,
   type Schema,
   text,
-} from '../../http/schema.js'
-import type { Metadata, Rule, RuleSet, SchemaReference, SchemaRequest } from '../model.js'
+} from '../../http/schema.ts'
+import type { Metadata, Rule, RuleSet, SchemaReference, SchemaRequest } from '../model.ts'
 
 const MAX_INT = 2 ** 31 - 1
 

@@ -1,8 +1,8 @@
-import type { Job } from '../../../env/threads/executor.js'
-import { textOf } from '../../../util/text.js'
-import { HttpError } from '../../http/http-error.js'
-import { type JsonSchema, validate } from '../../http/schema.js'
-import { configRequest, modeRequest, schemaRequest } from './bodies.js'
+import type { Job } from '../../../env/threads/executor.ts'
+import { textOf } from '../../../util/text.ts'
+import { HttpError } from '../../http/http-error.ts'
+import { type JsonSchema, validate } from '../../http/schema.ts'
+import { configRequest, modeRequest, schemaRequest } from './bodies.ts'
 
 /** The schema of each kind of request body. */
 export const BODIES = { schema: schemaRequest, config: configRequest, mode: modeRequest } as const

@@ -1,5 +1,5 @@
-import type { SchemaContent, SubjectSchema } from '../model.js'
-import { qualified } from './contexts.js'
+import type { SchemaContent, SubjectSchema } from '../model.ts'
+import { qualified } from './contexts.ts'
 
 // Responses have exactly the fields of Confluent's Java client (`rest.entities`), because some clients
 // reject unknown fields. Empty fields are omitted, as they are there.

@@ -1,4 +1,4 @@
-import { integer } from '../../http/schema.js'
+import { integer } from '../../http/schema.ts'
 
 /** Pagination parameters of routes that return a list. */
 export const paged = { offset: integer(), limit: integer() }

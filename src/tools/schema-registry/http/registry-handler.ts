@@ -1,32 +1,32 @@
-import type { Logger } from '../../../env/logger.js'
+import type { Logger } from '../../../env/logger.ts'
 import type {
   HttpHandler,
   HttpHead,
   HttpRefusal,
   HttpRequest,
   HttpResponse,
-} from '../../../env/net/http.js'
-import { promptClock } from '../../../env/time/clock.js'
-import { Scheduler } from '../../../env/time/scheduler.js'
-import { KafkaError } from '../../../protocol/errors.js'
+} from '../../../env/net/http.ts'
+import { promptClock } from '../../../env/time/clock.ts'
+import { Scheduler } from '../../../env/time/scheduler.ts'
+import { KafkaError } from '../../../protocol/errors.ts'
 import type {
   RegistryErrorCode,
   RegistryHistory,
   RegistryRequest,
-} from '../../diagnostics/history/registry-history.js'
-import { BrokerFailedError, NotRunningError } from '../../diagnostics/local-broker.js'
-import { HttpError } from '../../http/http-error.js'
-import { matches, parametersOf, splitPath } from '../../http/matching.js'
-import type { Call } from '../../http/route.js'
-import { RegistryError, registryError } from '../registry-error.js'
-import { TextCache } from '../text-cache.js'
-import { DeniedError, type RegistryAccess } from './access.js'
-import { inContext, qualified } from './contexts.js'
-import { acceptable, DEFAULT_TYPE, isReadable, type MediaType } from './media-types.js'
-import { type RegistryContext, type RegistryRoute, SCHEMA_TEXT } from './registry-route.js'
-import { parseBody, parseQuery } from './request-parsing.js'
-import { serializeResponse } from './response-body.js'
-import { registryRoutes } from './routes/index.js'
+} from '../../diagnostics/history/registry-history.ts'
+import { BrokerFailedError, NotRunningError } from '../../diagnostics/local-broker.ts'
+import { HttpError } from '../../http/http-error.ts'
+import { matches, parametersOf, splitPath } from '../../http/matching.ts'
+import type { Call } from '../../http/route.ts'
+import { RegistryError, registryError } from '../registry-error.ts'
+import { TextCache } from '../text-cache.ts'
+import { DeniedError, type RegistryAccess } from './access.ts'
+import { inContext, qualified } from './contexts.ts'
+import { acceptable, DEFAULT_TYPE, isReadable, type MediaType } from './media-types.ts'
+import { type RegistryContext, type RegistryRoute, SCHEMA_TEXT } from './registry-route.ts'
+import { parseBody, parseQuery } from './request-parsing.ts'
+import { serializeResponse } from './response-body.ts'
+import { registryRoutes } from './routes/index.ts'
 
 /** Estimated CPU time of a request, in ms. A burst is spread over several event-loop iterations. */
 const REQUEST_COST_MS = 1
@@ -92,8 +92,11 @@ export class RegistryHandler implements HttpHandler {
   readonly #routeCache = new TextCache<RouteMatch>(MAX_ROUTE_CACHE_LENGTH)
 
   readonly #scheduler = new Scheduler()
+  private readonly options: RegistryHandlerOptions
 
-  constructor(private readonly options: RegistryHandlerOptions) {}
+  constructor(options: RegistryHandlerOptions) {
+    this.options = options
+  }
 
   admit(head: HttpHead): HttpResponse | undefined {
     try {

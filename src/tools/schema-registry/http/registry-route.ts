@@ -1,7 +1,7 @@
-import { notFound } from '../../http/http-error.js'
-import type { Route } from '../../http/route.js'
-import { flag, text } from '../../http/schema.js'
-import type { SchemaRegistry } from '../registry.js'
+import { notFound } from '../../http/http-error.ts'
+import type { Route } from '../../http/route.ts'
+import { flag, text } from '../../http/schema.ts'
+import type { SchemaRegistry } from '../registry.ts'
 
 export interface RegistryContext {
   readonly registry: SchemaRegistry

@@ -1,12 +1,12 @@
-import type { Logger } from '../../../env/logger.js'
-import type { HttpHandler, HttpLimits, HttpListener } from '../../../env/net/http.js'
-import { NetworkError } from '../../../env/net/network.js'
-import { systemHttp } from '../../../env/net/node-http.js'
-import { systemRandom } from '../../../env/random.js'
-import type { BrokerServer } from '../../../node/broker-server.js'
-import type { ListenerSecurity } from '../../../node/listener-security.js'
-import type { LazyRegistry } from '../lazy-registry.js'
-import type { Around, RegistryObserver } from './registry-handler.js'
+import type { Logger } from '../../../env/logger.ts'
+import type { HttpHandler, HttpLimits, HttpListener } from '../../../env/net/http.ts'
+import { NetworkError } from '../../../env/net/network.ts'
+import { systemHttp } from '../../../env/net/node-http.ts'
+import { systemRandom } from '../../../env/random.ts'
+import type { BrokerServer } from '../../../node/broker-server.ts'
+import type { ListenerSecurity } from '../../../node/listener-security.ts'
+import type { LazyRegistry } from '../lazy-registry.ts'
+import type { Around, RegistryObserver } from './registry-handler.ts'
 
 /** Records in `_schemas` are limited to 1 MiB, but schemas are stored without whitespace. */
 const MAX_BODY_BYTES = 2 * 1024 * 1024
@@ -45,8 +45,11 @@ export class RegistryServer {
   observer: RegistryObserver | undefined
   #listener: HttpListener | undefined
   #isSecure = false
+  private readonly options: RegistryServerOptions
 
-  private constructor(private readonly options: RegistryServerOptions) {}
+  private constructor(options: RegistryServerOptions) {
+    this.options = options
+  }
 
   /** @throws Error with a message for the user */
   static async open(options: RegistryServerOptions): Promise<RegistryServer> {
@@ -99,8 +102,8 @@ export class RegistryServer {
     const { server, logger } = this.options
     try {
       const [{ RegistryHandler }, { RegistryAccess }] = await Promise.all([
-        import('./registry-handler.js'),
-        import('./access.js'),
+        import('./registry-handler.ts'),
+        import('./access.ts'),
       ])
       return new RegistryHandler({
         registry: await this.options.registry.get(),

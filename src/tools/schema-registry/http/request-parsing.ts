@@ -1,10 +1,10 @@
-import { inlineExecutor } from '../../../env/threads/executor.js'
-import { badRequest } from '../../http/http-error.js'
-import type { Route } from '../../http/route.js'
-import { type JsonSchema, queryValue, validate } from '../../http/schema.js'
-import type { Formats } from '../formats.js'
-import { BODIES, type BodyKind, bodyJob } from './body-job.js'
-import { qualified } from './contexts.js'
+import { inlineExecutor } from '../../../env/threads/executor.ts'
+import { badRequest } from '../../http/http-error.ts'
+import type { Route } from '../../http/route.ts'
+import { type JsonSchema, queryValue, validate } from '../../http/schema.ts'
+import type { Formats } from '../formats.ts'
+import { BODIES, type BodyKind, bodyJob } from './body-job.ts'
+import { qualified } from './contexts.ts'
 
 const BODY_KINDS = Object.keys(BODIES) as BodyKind[]
 

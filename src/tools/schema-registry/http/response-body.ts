@@ -1,5 +1,5 @@
-import { type Clock, pause } from '../../../env/time/clock.js'
-import { badRequest } from '../../http/http-error.js'
+import { type Clock, pause } from '../../../env/time/clock.ts'
+import { badRequest } from '../../http/http-error.ts'
 
 /** Number of characters serialized before yielding to the event loop. */
 const SLICE_LENGTH = 64 * 1024

@@ -1,10 +1,10 @@
-import type { Comparison } from './comparison.js'
-import { compareDecimals, decimal } from './decimal.js'
-import { NONE, type Problem, type ProblemType, problem, under } from './incompatibility.js'
-import { checkLimits, ITEM_COUNTS } from './scalars.js'
-import type { Schema } from './schema.js'
-import { ARRAY } from './types.js'
-import type { WriterConstraints } from './writer-constraints.js'
+import type { Comparison } from './comparison.ts'
+import { compareDecimals, decimal } from './decimal.ts'
+import { NONE, type Problem, type ProblemType, problem, under } from './incompatibility.ts'
+import { checkLimits, ITEM_COUNTS } from './scalars.ts'
+import type { Schema } from './schema.ts'
+import { ARRAY } from './types.ts'
+import type { WriterConstraints } from './writer-constraints.ts'
 
 export function checkArrays(
   reader: Schema,

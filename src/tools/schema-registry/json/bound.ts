@@ -1,4 +1,4 @@
-import { compareDecimals, type Decimal } from './decimal.js'
+import { compareDecimals, type Decimal } from './decimal.ts'
 
 export type Side = 'minimum' | 'maximum'
 

@@ -1,10 +1,10 @@
-import type { Comparison } from './comparison.js'
-import { NONE, type Problem, type ProblemType, problem, under } from './incompatibility.js'
-import { ANNOTATIONS, REFERENCES } from './keywords.js'
-import type { Schema } from './schema.js'
-import { canonical } from './types.js'
-import { CONDITIONAL, mayContain, unevaluatedItems, unevaluatedProperties } from './unevaluated.js'
-import { allowedTypes, flatten, UNIONS, type WriterConstraints } from './writer-constraints.js'
+import type { Comparison } from './comparison.ts'
+import { NONE, type Problem, type ProblemType, problem, under } from './incompatibility.ts'
+import { ANNOTATIONS, REFERENCES } from './keywords.ts'
+import type { Schema } from './schema.ts'
+import { canonical } from './types.ts'
+import { CONDITIONAL, mayContain, unevaluatedItems, unevaluatedProperties } from './unevaluated.ts'
+import { allowedTypes, flatten, UNIONS, type WriterConstraints } from './writer-constraints.ts'
 
 /** Checks the keywords that apply subschemas to the same instance. */
 export function checkCombined(

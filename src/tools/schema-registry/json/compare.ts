@@ -1,12 +1,12 @@
-import { checkArrays } from './arrays.js'
-import { checkCombined } from './combined.js'
-import type { Comparison } from './comparison.js'
-import { SchemaEquality } from './equality.js'
-import { NONE, type Problem } from './incompatibility.js'
-import { checkObjects } from './objects.js'
-import { checkNumbers, checkStrings, checkTypes, checkValues } from './scalars.js'
-import type { Schema } from './schema.js'
-import { flatten, targetOf, UNIONS, WriterConstraints } from './writer-constraints.js'
+import { checkArrays } from './arrays.ts'
+import { checkCombined } from './combined.ts'
+import type { Comparison } from './comparison.ts'
+import { SchemaEquality } from './equality.ts'
+import { NONE, type Problem } from './incompatibility.ts'
+import { checkObjects } from './objects.ts'
+import { checkNumbers, checkStrings, checkTypes, checkValues } from './scalars.ts'
+import type { Schema } from './schema.ts'
+import { flatten, targetOf, UNIONS, WriterConstraints } from './writer-constraints.ts'
 
 /** Maximum chain of nested comparisons, chosen to fit the stack. */
 const MAX_DEPTH = 300
@@ -37,16 +37,15 @@ export class SchemaComparison implements Comparison {
   readonly equality = new SchemaEquality((steps) => this.spend(steps))
 
   readonly #maxSteps: number
+  readonly isExact
 
   /**
    * @param maxSteps the work budget; most keywords take two or three steps
    * @param isExact disables Confluent's leniencies: defaults of required properties, overlapping
    *   `oneOf` branches, and Kafka Connect's bytes
    */
-  constructor(
-    maxSteps: number,
-    readonly isExact = false,
-  ) {
+  constructor(maxSteps: number, isExact = false) {
+    this.isExact = isExact
     this.#maxSteps = maxSteps
   }
 

@@ -1,7 +1,7 @@
-import type { SchemaEquality } from './equality.js'
-import type { Problem } from './incompatibility.js'
-import type { Schema } from './schema.js'
-import type { WriterConstraints } from './writer-constraints.js'
+import type { SchemaEquality } from './equality.ts'
+import type { Problem } from './incompatibility.ts'
+import type { Schema } from './schema.ts'
+import type { WriterConstraints } from './writer-constraints.ts'
 
 /** The running comparison, through which the keyword checks recurse. See `SchemaComparison`. */
 export interface Comparison {

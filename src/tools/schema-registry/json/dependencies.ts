@@ -1,7 +1,7 @@
-import type { Comparison } from './comparison.js'
-import { escapeName, NONE, type Problem, problem, under } from './incompatibility.js'
-import type { Schema } from './schema.js'
-import type { WriterConstraints } from './writer-constraints.js'
+import type { Comparison } from './comparison.ts'
+import { escapeName, NONE, type Problem, problem, under } from './incompatibility.ts'
+import type { Schema } from './schema.ts'
+import type { WriterConstraints } from './writer-constraints.ts'
 
 /** Checks `dependencies`, which later drafts split into `dependentRequired` and `dependentSchemas`. */
 export function checkDependencies(

@@ -5,12 +5,12 @@ import {
   JsonError,
   type JsonObject,
   parseJson,
-} from '../../../util/json.js'
-import { checkKeywords, type Draft, draftOf, metaSchema } from './draft.js'
-import { escapeName } from './incompatibility.js'
-import { LISTS, PARTS, REFERENCES, TABLES } from './keywords.js'
-import { checkPattern } from './pattern.js'
-import { type Resource, Schema, type Scope } from './schema.js'
+} from '../../../util/json.ts'
+import { checkKeywords, type Draft, draftOf, metaSchema } from './draft.ts'
+import { escapeName } from './incompatibility.ts'
+import { LISTS, PARTS, REFERENCES, TABLES } from './keywords.ts'
+import { checkPattern } from './pattern.ts'
+import { type Resource, Schema, type Scope } from './schema.ts'
 
 /** A submitted schema and its named references. */
 export interface SchemaSource {

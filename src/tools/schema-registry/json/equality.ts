@@ -1,6 +1,6 @@
-import { ANNOTATIONS, LISTS, PARTS, REFERENCES, TABLES } from './keywords.js'
-import type { Schema } from './schema.js'
-import { canonical } from './types.js'
+import { ANNOTATIONS, LISTS, PARTS, REFERENCES, TABLES } from './keywords.ts'
+import type { Schema } from './schema.ts'
+import { canonical } from './types.ts'
 
 /**
  * Tests schemas for structural equality, ignoring annotations. Most parts of a new version are

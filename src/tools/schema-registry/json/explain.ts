@@ -1,8 +1,8 @@
-import { printJson } from '../../../util/json.js'
-import { agesOf, type Finding } from '../format.js'
-import type { Problem, ProblemType } from './incompatibility.js'
-import type { Schema } from './schema.js'
-import { targetOf } from './writer-constraints.js'
+import { printJson } from '../../../util/json.ts'
+import { agesOf, type Finding } from '../format.ts'
+import type { Problem, ProblemType } from './incompatibility.ts'
+import type { Schema } from './schema.ts'
+import { targetOf } from './writer-constraints.ts'
 
 /** Maximum length of a keyword's value in a sentence. */
 const MAX_SHOWN = 80
@@ -46,11 +46,12 @@ interface Place {
 
 class Explanation {
   readonly #ages: ReturnType<typeof agesOf>
+  private readonly schemas: Readonly<Record<'reader' | 'writer', Schema>>
+  private readonly isReaderNew: boolean
 
-  constructor(
-    private readonly schemas: Readonly<Record<'reader' | 'writer', Schema>>,
-    private readonly isReaderNew: boolean,
-  ) {
+  constructor(schemas: Readonly<Record<'reader' | 'writer', Schema>>, isReaderNew: boolean) {
+    this.schemas = schemas
+    this.isReaderNew = isReaderNew
     this.#ages = agesOf(isReaderNew)
   }
 

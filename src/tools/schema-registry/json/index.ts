@@ -1,10 +1,10 @@
-import { printJson } from '../../../util/json.js'
-import type { ExplainWork, Finding } from '../format.js'
-import { SchemaComparison } from './compare.js'
-import { Documents, type SchemaSource } from './documents.js'
-import { explainProblems } from './explain.js'
-import { describe, type Incompatibility } from './incompatibility.js'
-import { Validator } from './validate.js'
+import { printJson } from '../../../util/json.ts'
+import type { ExplainWork, Finding } from '../format.ts'
+import { SchemaComparison } from './compare.ts'
+import { Documents, type SchemaSource } from './documents.ts'
+import { explainProblems } from './explain.ts'
+import { describe, type Incompatibility } from './incompatibility.ts'
+import { Validator } from './validate.ts'
 
 /** The comparison budget. Only nested unions come near it, and they could otherwise run indefinitely. */
 const MIN_STEPS = 100_000

@@ -1,5 +1,5 @@
-import type { Comparison } from './comparison.js'
-import { checkDependencies } from './dependencies.js'
+import type { Comparison } from './comparison.ts'
+import { checkDependencies } from './dependencies.ts'
 import {
   escapeName,
   NONE,
@@ -7,11 +7,11 @@ import {
   type ProblemType,
   problem,
   under,
-} from './incompatibility.js'
-import { checkLimits, PROPERTY_COUNTS } from './scalars.js'
-import type { Schema } from './schema.js'
-import { OBJECT } from './types.js'
-import type { WriterConstraints } from './writer-constraints.js'
+} from './incompatibility.ts'
+import { checkLimits, PROPERTY_COUNTS } from './scalars.ts'
+import type { Schema } from './schema.ts'
+import { OBJECT } from './types.ts'
+import type { WriterConstraints } from './writer-constraints.ts'
 
 export function checkObjects(
   reader: Schema,

@@ -1,5 +1,5 @@
 import { RE2JS } from 're2js'
-import { type Translation, translatePattern } from '../../../util/patterns/pattern-syntax.js'
+import { type Translation, translatePattern } from '../../../util/patterns/pattern-syntax.ts'
 
 /** A larger pattern would use up the budget of a schema comparison. */
 const MAX_COMPARED_SIZE = 2_000
@@ -46,8 +46,10 @@ export class Pattern {
   readonly #automaton: RE2JS | undefined
   /** Zero if a comparison cannot use the pattern. */
   readonly #comparedSize: number = 0
+  private readonly source: string
 
-  constructor(private readonly source: string) {
+  constructor(source: string) {
+    this.source = source
     this.#translation = translate(source)
     if (this.#translation instanceof SyntaxError) return
     this.#automaton = automatonOf(this.#translation)

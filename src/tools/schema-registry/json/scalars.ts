@@ -1,10 +1,10 @@
-import { isWithin, type Side } from './bound.js'
-import { decimal, isMultipleOf } from './decimal.js'
-import { NONE, type Problem, type ProblemType, problem } from './incompatibility.js'
-import { Pattern } from './pattern.js'
-import type { Schema } from './schema.js'
-import { canonical, NUMBER, STRING } from './types.js'
-import type { WriterConstraints } from './writer-constraints.js'
+import { isWithin, type Side } from './bound.ts'
+import { decimal, isMultipleOf } from './decimal.ts'
+import { NONE, type Problem, type ProblemType, problem } from './incompatibility.ts'
+import { Pattern } from './pattern.ts'
+import type { Schema } from './schema.ts'
+import { canonical, NUMBER, STRING } from './types.ts'
+import type { WriterConstraints } from './writer-constraints.ts'
 
 export function checkTypes(reader: Schema, written: WriterConstraints): readonly Problem[] {
   const shared = written.types & reader.types

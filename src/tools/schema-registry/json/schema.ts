@@ -1,10 +1,10 @@
-import { isArray, isObject, type Json, JsonNumber, type JsonObject } from '../../../util/json.js'
-import { type Bound, type Side, stricter } from './bound.js'
-import { type Decimal, decimal } from './decimal.js'
-import type { Draft } from './draft.js'
-import { IN_PLACE, REFERENCES } from './keywords.js'
-import { Pattern } from './pattern.js'
-import { canonical, typesOf } from './types.js'
+import { isArray, isObject, type Json, JsonNumber, type JsonObject } from '../../../util/json.ts'
+import { type Bound, type Side, stricter } from './bound.ts'
+import { type Decimal, decimal } from './decimal.ts'
+import type { Draft } from './draft.ts'
+import { IN_PLACE, REFERENCES } from './keywords.ts'
+import { Pattern } from './pattern.ts'
+import { canonical, typesOf } from './types.ts'
 
 /** The target of a URI: a document, or a subschema with its own `$id`. */
 export interface Resource {
@@ -32,12 +32,10 @@ export class Schema {
   #references: readonly Schema[] | undefined
   #isCombined: boolean | undefined
   #cache: Map<string, unknown> | undefined
+  readonly json: Json
 
-  constructor(
-    readonly json: Json,
-    resource: Resource,
-    scope: Scope,
-  ) {
+  constructor(json: Json, resource: Resource, scope: Scope) {
+    this.json = json
     this.#resource = resource
     this.#scope = scope
     this.#keywords = keywordsOf(json, resource.draft)

@@ -1,5 +1,5 @@
-import { isArray, isObject, type Json, JsonNumber } from '../../../util/json.js'
-import { canonicalDecimal, decimal } from './decimal.js'
+import { isArray, isObject, type Json, JsonNumber } from '../../../util/json.ts'
+import { canonicalDecimal, decimal } from './decimal.ts'
 
 /** Sets of JSON types as bit masks. Numbers are split into integers and fractions. */
 export const INTEGER = 1

@@ -1,5 +1,5 @@
-import type { Json } from '../../../util/json.js'
-import type { Schema } from './schema.js'
+import type { Json } from '../../../util/json.ts'
+import type { Schema } from './schema.ts'
 
 /** Keywords that apply subschemas to the same instance conditionally. */
 export const CONDITIONAL = ['anyOf', 'oneOf', 'if', 'then', 'else', 'dependentSchemas']

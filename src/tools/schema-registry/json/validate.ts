@@ -5,12 +5,12 @@ import {
   JsonNumber,
   type JsonObject,
   printJson,
-} from '../../../util/json.js'
-import { compareDecimals, type Decimal, decimal, isMultipleOf } from './decimal.js'
-import { Pattern } from './pattern.js'
-import type { Schema } from './schema.js'
-import { canonical, typeNames, typeOfValue } from './types.js'
-import { describeViolation, jsonExcerpt, TYPE_RULE, type Violation } from './violation.js'
+} from '../../../util/json.ts'
+import { compareDecimals, type Decimal, decimal, isMultipleOf } from './decimal.ts'
+import { Pattern } from './pattern.ts'
+import type { Schema } from './schema.ts'
+import { canonical, typeNames, typeOfValue } from './types.ts'
+import { describeViolation, jsonExcerpt, TYPE_RULE, type Violation } from './violation.ts'
 
 /** Limits for one value. Nested alternatives take exponential time, and references can form a loop. */
 const MIN_STEPS = 2_000_000
@@ -38,8 +38,11 @@ export class Validator {
   #maxSteps = MIN_STEPS
   #depth = 0
   #failedUnions = 0
+  private readonly root: Schema
 
-  constructor(private readonly root: Schema) {}
+  constructor(root: Schema) {
+    this.root = root
+  }
 
   /**
    * @param length the length of the value's text

@@ -1,7 +1,7 @@
-import { excerpt } from '../../../util/format.js'
-import { isObject, type Json, printJson } from '../../../util/json.js'
-import type { Schema } from './schema.js'
-import { canonical } from './types.js'
+import { excerpt } from '../../../util/format.ts'
+import { isObject, type Json, printJson } from '../../../util/json.ts'
+import type { Schema } from './schema.ts'
+import { canonical } from './types.ts'
 
 const MAX_SHOWN = 100
 

@@ -1,9 +1,9 @@
-import type { Json, JsonNumber } from '../../../util/json.js'
-import { type Bound, type Side, stricter } from './bound.js'
-import { type Decimal, decimal } from './decimal.js'
-import { Schema, type Scope } from './schema.js'
-import { ANY, NUMBER, STRING, typeOfValue } from './types.js'
-import { unevaluatedItems, unevaluatedProperties } from './unevaluated.js'
+import type { Json, JsonNumber } from '../../../util/json.ts'
+import { type Bound, type Side, stricter } from './bound.ts'
+import { type Decimal, decimal } from './decimal.ts'
+import { Schema, type Scope } from './schema.ts'
+import { ANY, NUMBER, STRING, typeOfValue } from './types.ts'
+import { unevaluatedItems, unevaluatedProperties } from './unevaluated.ts'
 
 /** Follows a chain of schemas that consist only of a `$ref`. */
 export function targetOf(start: Schema): Schema {
@@ -72,12 +72,11 @@ const ONE_TYPE = ['null', 'boolean', 'string', 'number', 'array', 'object'].map(
 export class WriterConstraints {
   readonly parts: readonly Schema[]
   readonly types: number
+  readonly taken: readonly object[]
 
   /** @param taken the unions that already have a branch among `schemas` */
-  constructor(
-    schemas: readonly Schema[],
-    readonly taken: readonly object[] = [],
-  ) {
+  constructor(schemas: readonly Schema[], taken: readonly object[] = []) {
+    this.taken = taken
     this.parts = flatten(schemas)
     let types = allowedTypes(this.parts)
     for (const part of this.parts) {

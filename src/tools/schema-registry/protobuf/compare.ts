@@ -3,7 +3,7 @@ import {
   FeatureSet_FieldPresence as Presence,
   FieldDescriptorProto_Type as Type,
 } from '@bufbuild/protobuf/wkt'
-import { scalarKind } from './kinds.js'
+import { scalarKind } from './kinds.ts'
 
 /** `{reader}` and `{writer}` are replaced with "new" and "old", depending on the direction. */
 const DESCRIPTIONS = {

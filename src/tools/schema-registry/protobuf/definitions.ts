@@ -5,7 +5,7 @@ import {
   type FileDescriptorProto,
   FieldOptions_OptionTargetType as Kind,
 } from '@bufbuild/protobuf/wkt'
-import type { Optional } from './option-schemas.js'
+import type { Optional } from './option-schemas.ts'
 
 /** A file, or any definition in it that can have options. */
 export interface Definition {

@@ -1,8 +1,8 @@
 import type { DescFile, DescMessage } from '@bufbuild/protobuf'
-import type { Json } from '../../../util/json.js'
-import { MessageEncoder } from './from-json.js'
-import type { Schema } from './load.js'
-import { indexesOf } from './message-indexes.js'
+import type { Json } from '../../../util/json.ts'
+import { MessageEncoder } from './from-json.ts'
+import type { Schema } from './load.ts'
+import { indexesOf } from './message-indexes.ts'
 
 /**
  * Encodes a record, preceded by the message indexes that Confluent serializers add.

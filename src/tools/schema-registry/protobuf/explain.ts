@@ -1,8 +1,8 @@
 import { type DescField, type DescFile, type DescMessage, ScalarType } from '@bufbuild/protobuf'
-import { listText } from '../../../util/format.js'
-import { agesOf, type Finding } from '../format.js'
-import { Comparison, isRequired, type LocatedDifference, localName, type Pair } from './compare.js'
-import { scalarKind } from './kinds.js'
+import { listText } from '../../../util/format.ts'
+import { agesOf, type Finding } from '../format.ts'
+import { Comparison, isRequired, type LocatedDifference, localName, type Pair } from './compare.ts'
+import { scalarKind } from './kinds.ts'
 
 /** The types that hold every value of a type with the same encoding. */
 const WIDER_TYPES: Partial<Record<ScalarType, readonly ScalarType[]>> = {
@@ -51,11 +51,12 @@ const warns = (cause: string, remedy: string): Finding => ({ fails: false, cause
 
 class Explanation {
   readonly #ages: ReturnType<typeof agesOf>
+  private readonly isReaderNew: boolean
+  private readonly files: Readonly<Record<'reader' | 'writer', DescFile>>
 
-  constructor(
-    private readonly isReaderNew: boolean,
-    private readonly files: Readonly<Record<'reader' | 'writer', DescFile>>,
-  ) {
+  constructor(isReaderNew: boolean, files: Readonly<Record<'reader' | 'writer', DescFile>>) {
+    this.isReaderNew = isReaderNew
+    this.files = files
     this.#ages = agesOf(isReaderNew)
   }
 

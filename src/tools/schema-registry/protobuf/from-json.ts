@@ -15,11 +15,11 @@ import {
 import { type ReflectMessage, reflect } from '@bufbuild/protobuf/reflect'
 import { BinaryReader, base64Decode } from '@bufbuild/protobuf/wire'
 import { type Any, hasCustomJsonRepresentation, isWrapperDesc } from '@bufbuild/protobuf/wkt'
-import { excerpt, listed } from '../../../util/format.js'
-import { parseDateTime } from '../../../util/iso-8601.js'
-import { isArray, isObject, type Json, JsonNumber, type JsonObject } from '../../../util/json.js'
-import { exactInteger, nearestFloat } from '../decoding/numbers.js'
-import { ANY, packedType, UNKNOWN_FIELDS } from './json-mapping.js'
+import { excerpt, listed } from '../../../util/format.ts'
+import { parseDateTime } from '../../../util/iso-8601.ts'
+import { isArray, isObject, type Json, JsonNumber, type JsonObject } from '../../../util/json.ts'
+import { exactInteger, nearestFloat } from '../decoding/numbers.ts'
+import { ANY, packedType, UNKNOWN_FIELDS } from './json-mapping.ts'
 
 const MAX_SHOWN = 100
 const MAX_SYMBOLS = 50
@@ -36,7 +36,11 @@ type ValueType = DescMessage | ScalarType | undefined
  * would reject or change: `Any` messages and unknown fields.
  */
 export class MessageEncoder {
-  constructor(private readonly registry: Registry) {}
+  private readonly registry: Registry
+
+  constructor(registry: Registry) {
+    this.registry = registry
+  }
 
   /** @throws Error that names the field, if the value does not match the message */
   encode(desc: DescMessage, value: Json, path: string): Uint8Array {

@@ -4,10 +4,10 @@ import {
   type FileDescriptorProto,
   FieldDescriptorProto_Type as Type,
 } from '@bufbuild/protobuf/wkt'
-import { inScope } from './names.js'
-import { SCALAR_NAMES } from './scalars.js'
-import type { SourceDetails } from './source-details.js'
-import type { Symbols } from './symbols.js'
+import { inScope } from './names.ts'
+import { SCALAR_NAMES } from './scalars.ts'
+import type { SourceDetails } from './source-details.ts'
+import type { Symbols } from './symbols.ts'
 
 /**
  * Resolves the type names in a file to full names with a leading dot, and marks each as a message or

@@ -3,8 +3,8 @@ import {
   type FileDescriptorProto,
   FieldDescriptorProto_Label as Label,
 } from '@bufbuild/protobuf/wkt'
-import { entryName, inScope } from './names.js'
-import { KEY_TYPES, SCALAR_NAMES } from './scalars.js'
+import { entryName, inScope } from './names.ts'
+import { KEY_TYPES, SCALAR_NAMES } from './scalars.ts'
 
 /**
  * The entry type of a map field. Message indexes count it if the schema declares it as a message, as

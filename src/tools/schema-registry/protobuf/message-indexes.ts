@@ -1,6 +1,6 @@
 import type { DescMessage } from '@bufbuild/protobuf'
-import { messagePath } from '../decoding/framing.js'
-import type { Schema } from './load.js'
+import { messagePath } from '../decoding/framing.ts'
+import type { Schema } from './load.ts'
 
 /**
  * Returns the message that a record's indexes select.

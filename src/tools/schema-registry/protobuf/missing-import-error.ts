@@ -1,6 +1,9 @@
 /** Neither a reference nor a built-in file has the path that a schema imports. */
 export class MissingImportError extends SyntaxError {
-  constructor(readonly path: string) {
+  readonly path: string
+
+  constructor(path: string) {
     super(`no reference matches the import "${path}"`)
+    this.path = path
   }
 }

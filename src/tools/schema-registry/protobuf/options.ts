@@ -8,12 +8,12 @@ import {
   ScalarType,
 } from '@bufbuild/protobuf'
 import { mergeFromText } from '@bufbuild/protobuf/txtpb'
-import { inScope } from './names.js'
-import { OPTION_SCHEMAS, sortUnknown } from './option-schemas.js'
-import type { Parsed } from './parse.js'
-import type { SourceDetails } from './source-details.js'
-import type { Symbols } from './symbols.js'
-import type { UninterpretedOption } from './text/options.js'
+import { inScope } from './names.ts'
+import { OPTION_SCHEMAS, sortUnknown } from './option-schemas.ts'
+import type { Parsed } from './parse.ts'
+import type { SourceDetails } from './source-details.ts'
+import type { Symbols } from './symbols.ts'
+import type { UninterpretedOption } from './text/options.ts'
 
 /** The option field that only compilers set. */
 const NOT_WRITTEN = 'uninterpreted_option'

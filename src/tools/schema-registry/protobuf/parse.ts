@@ -5,11 +5,11 @@ import {
   type FileDescriptorProto,
   FileDescriptorProtoSchema,
 } from '@bufbuild/protobuf/wkt'
-import { type Definition, definitionsOf } from './definitions.js'
-import { jsonNameOf } from './names.js'
-import { sortUnknown } from './option-schemas.js'
-import type { UninterpretedOption } from './text/options.js'
-import { parseText } from './text/parse.js'
+import { type Definition, definitionsOf } from './definitions.ts'
+import { jsonNameOf } from './names.ts'
+import { sortUnknown } from './option-schemas.ts'
+import type { UninterpretedOption } from './text/options.ts'
+import { parseText } from './text/parse.ts'
 
 export interface Parsed {
   /** If parsed from text, the type names are unresolved and the options are not yet applied. */

@@ -12,18 +12,18 @@ import {
   isWrapperDesc,
   FeatureSet_FieldPresence as Presence,
 } from '@bufbuild/protobuf/wkt'
-import { type Json, JsonNumber, type JsonObject } from '../../../util/json.js'
+import { type Json, JsonNumber, type JsonObject } from '../../../util/json.ts'
 import {
   AliasedObject,
   type FieldAliases,
   floatJson,
   integerJson,
   TypedScalar,
-} from '../decoding/typed-json.js'
-import { ANY, packedType, UNKNOWN_FIELDS } from './json-mapping.js'
-import { checkWireFormat, type Field, fieldOf, type Reading, wireTypeOf } from './wire-check.js'
-import { WireReader } from './wire-reader.js'
-import { readScalar, zeroReader } from './wire-scalars.js'
+} from '../decoding/typed-json.ts'
+import { ANY, packedType, UNKNOWN_FIELDS } from './json-mapping.ts'
+import { checkWireFormat, type Field, fieldOf, type Reading, wireTypeOf } from './wire-check.ts'
+import { WireReader } from './wire-reader.ts'
+import { readScalar, zeroReader } from './wire-scalars.ts'
 
 /** Far above the default maximum record size of a broker. */
 const BYTES_MAX = 8 * 2 ** 20
@@ -74,8 +74,11 @@ interface CollectedFields {
 class RecordDecoder {
   #values = 0
   #anyDepth = 0
+  private readonly reading: Reading
 
-  constructor(private readonly reading: Reading) {}
+  constructor(reading: Reading) {
+    this.reading = reading
+  }
 
   message(desc: DescMessage, reader: WireReader): Json {
     if (!hasCustomJsonRepresentation(desc)) return this.#fields(desc, reader)

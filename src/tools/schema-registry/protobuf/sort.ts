@@ -7,7 +7,7 @@ import {
   type FileDescriptorProto,
   FileDescriptorProtoSchema,
 } from '@bufbuild/protobuf/wkt'
-import { definitionsOf } from './definitions.js'
+import { definitionsOf } from './definitions.ts'
 
 const { oneofIndex } = FieldDescriptorProtoSchema.field
 

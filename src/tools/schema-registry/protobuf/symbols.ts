@@ -4,7 +4,7 @@ import type {
   FieldDescriptorProto,
   FileDescriptorProto,
 } from '@bufbuild/protobuf/wkt'
-import { inScope, scopeOf } from './names.js'
+import { inScope, scopeOf } from './names.ts'
 
 interface Symbol {
   readonly kind: 'package' | 'message' | 'enum' | 'extension' | 'other'

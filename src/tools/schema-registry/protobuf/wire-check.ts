@@ -8,8 +8,8 @@ import {
 } from '@bufbuild/protobuf'
 import { WireType } from '@bufbuild/protobuf/wire'
 import { hasCustomJsonRepresentation } from '@bufbuild/protobuf/wkt'
-import { RequiredFields } from './required-fields.js'
-import { MAX_DEPTH, WireReader } from './wire-reader.js'
+import { RequiredFields } from './required-fields.ts'
+import { MAX_DEPTH, WireReader } from './wire-reader.ts'
 
 /** The scalar types that are not varints. */
 const WIRE_TYPES: Partial<Record<ScalarType, WireType>> = {
@@ -81,8 +81,11 @@ export function validateMessage(registry: Registry, root: DescMessage, bytes: Bu
 
 class WireCheck {
   #depth = 0
+  private readonly reading: Reading
 
-  constructor(private readonly reading: Reading) {}
+  constructor(reading: Reading) {
+    this.reading = reading
+  }
 
   /** @param group the field number, if an end-group tag ends the message */
   message(

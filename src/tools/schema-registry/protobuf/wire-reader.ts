@@ -1,5 +1,5 @@
 import { WireType } from '@bufbuild/protobuf/wire'
-import { isUtf8Range } from '../decoding/utf8.js'
+import { isUtf8Range } from '../decoding/utf8.ts'
 
 /** A varint below this value is exact as a `number`. */
 const MAX_NUMBER_SCALE = 2 ** 49
@@ -15,12 +15,15 @@ export class WireReader {
   /** The field number of the last tag. */
   number = 0
   wireType: WireType = WireType.Varint
+  readonly bytes: Buffer
+  position
+  readonly end
 
-  constructor(
-    readonly bytes: Buffer,
-    public position = 0,
-    readonly end = bytes.length,
-  ) {}
+  constructor(bytes: Buffer, position = 0, end = bytes.length) {
+    this.bytes = bytes
+    this.position = position
+    this.end = end
+  }
 
   get isAtEnd(): boolean {
     return this.position >= this.end

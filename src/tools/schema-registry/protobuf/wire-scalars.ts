@@ -1,7 +1,7 @@
 import { ScalarType } from '@bufbuild/protobuf'
-import type { Json } from '../../../util/json.js'
-import { floatJson, integerJson, TypedScalar } from '../decoding/typed-json.js'
-import { WireReader } from './wire-reader.js'
+import type { Json } from '../../../util/json.ts'
+import { floatJson, integerJson, TypedScalar } from '../decoding/typed-json.ts'
+import { WireReader } from './wire-reader.ts'
 
 /** The encoding of the zero value of every scalar type. */
 const ZEROS = Buffer.alloc(8)

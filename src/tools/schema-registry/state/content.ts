@@ -1,5 +1,5 @@
-import { createHash, type Hash } from '../../../env/crypto.js'
-import type { Metadata, Rule, RuleSet, SchemaContent, SchemaReference } from '../model.js'
+import { createHash, type Hash } from '../../../env/crypto.ts'
+import type { Metadata, Rule, RuleSet, SchemaContent, SchemaReference } from '../model.ts'
 
 type Given<T> = { readonly [Name in keyof T]?: T[Name] | null }
 

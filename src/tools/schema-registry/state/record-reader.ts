@@ -1,7 +1,7 @@
-import type { SchemaType, SubjectSchema } from '../model.js'
-import { guidOf, normalizeMetadata, normalizeRuleSet } from './content.js'
-import type { RegistryKey, StoredRecord } from './records.js'
-import { normalizeSubject } from './subject-name.js'
+import type { SchemaType, SubjectSchema } from '../model.ts'
+import { guidOf, normalizeMetadata, normalizeRuleSet } from './content.ts'
+import type { RegistryKey, StoredRecord } from './records.ts'
+import { normalizeSubject } from './subject-name.ts'
 
 /**
  * @returns undefined for keys without lasting effect: NOOP, CLEAR_SUBJECT and unknown types

@@ -1,4 +1,4 @@
-import type { Config, Mode, SubjectSchema } from '../model.js'
+import type { Config, Mode, SubjectSchema } from '../model.ts'
 
 /** The parsed key of a `_schemas` record. */
 export type RegistryKey =

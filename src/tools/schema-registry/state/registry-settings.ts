@@ -1,6 +1,6 @@
-import type { Config, ConfigUpdate, Mode } from '../model.js'
-import { normalizeMetadata, normalizeRuleSet } from './content.js'
-import { contextOf, contextText, GLOBAL_CONTEXT } from './subject-name.js'
+import type { Config, ConfigUpdate, Mode } from '../model.ts'
+import { normalizeMetadata, normalizeRuleSet } from './content.ts'
+import { contextOf, contextText, GLOBAL_CONTEXT } from './subject-name.ts'
 
 const GLOBAL = contextText(GLOBAL_CONTEXT)
 const DEFAULT_CONFIG = { compatibilityLevel: 'BACKWARD' } as const satisfies Config

@@ -1,9 +1,9 @@
-import type { SchemaSource } from '../format.js'
-import type { SchemaContent, SchemaReference, SubjectSchema } from '../model.js'
-import { type Referrer, sourceOf } from '../references.js'
-import { invalidSchema } from '../registry-error.js'
-import { isSameContent } from './content.js'
-import { expectedOffset, readKey, readSchema } from './record-reader.js'
+import type { SchemaSource } from '../format.ts'
+import type { SchemaContent, SchemaReference, SubjectSchema } from '../model.ts'
+import { type Referrer, sourceOf } from '../references.ts'
+import { invalidSchema } from '../registry-error.ts'
+import { isSameContent } from './content.ts'
+import { expectedOffset, readKey, readSchema } from './record-reader.ts'
 import {
   keyBytes,
   LAST_ID_CONTEXT,
@@ -11,15 +11,15 @@ import {
   type RegistryKey,
   type RegistryRecord,
   type StoredRecord,
-} from './records.js'
-import { RegistrySettings } from './registry-settings.js'
+} from './records.ts'
+import { RegistrySettings } from './registry-settings.ts'
 import {
   contextOf,
   DEFAULT_CONTEXT,
   GLOBAL_CONTEXT,
   parseSubject,
   referredSubject,
-} from './subject-name.js'
+} from './subject-name.ts'
 
 /** The registry state, which changes only by replaying the records of `_schemas`. */
 export class SchemaState {

@@ -1,15 +1,15 @@
-import type { SchemaCheck } from '../../../broker/schema-validator.js'
-import { yieldToEventLoop } from '../../../env/time/scheduler.js'
-import { type RecordHeader, readHeaders } from '../../../protocol/records/record.js'
-import { RecordCursor, type RecordOutline } from '../../../protocol/records/record-scan.js'
-import { VarintReader } from '../../../protocol/records/varint.js'
-import { excerpt } from '../../../util/format.js'
-import { isPromise } from '../../../util/is-promise.js'
-import { type EncodedData, encodedData, HEADERS, prefixedId } from '../decoding/framing.js'
-import type { Formats } from '../formats.js'
-import type { SubjectSchema } from '../model.js'
-import type { SchemaState } from '../state/schema-state.js'
-import type { Lookup, RejectionCause, SubjectLookup } from './subject-lookup.js'
+import type { SchemaCheck } from '../../../broker/schema-validator.ts'
+import { yieldToEventLoop } from '../../../env/time/scheduler.ts'
+import { type RecordHeader, readHeaders } from '../../../protocol/records/record.ts'
+import { RecordCursor, type RecordOutline } from '../../../protocol/records/record-scan.ts'
+import { VarintReader } from '../../../protocol/records/varint.ts'
+import { excerpt } from '../../../util/format.ts'
+import { isPromise } from '../../../util/is-promise.ts'
+import { type EncodedData, encodedData, HEADERS, prefixedId } from '../decoding/framing.ts'
+import type { Formats } from '../formats.ts'
+import type { SubjectSchema } from '../model.ts'
+import type { SchemaState } from '../state/schema-state.ts'
+import type { Lookup, RejectionCause, SubjectLookup } from './subject-lookup.ts'
 
 /** The check stops after this number of invalid records. */
 const MAX_ERRORS = 1000
@@ -60,8 +60,11 @@ export class BatchCheck {
   readonly #payloads = new Map<SubjectSchema, Payload[]>()
   /** After a check has run out of time, the remaining payloads are skipped. */
   #isAborted = false
+  private readonly options: BatchCheckOptions
 
-  constructor(private readonly options: BatchCheckOptions) {}
+  constructor(options: BatchCheckOptions) {
+    this.options = options
+  }
 
   /** @param content the batch's uncompressed records */
   async run(content: Buffer, count: number): Promise<RejectedRecord[]> {

@@ -1,13 +1,13 @@
-import { requireHeapForJson } from '../../../env/process/json-memory.js'
-import type { Job } from '../../../env/threads/executor.js'
-import { finishesWithin } from '../../../env/time/time-limit.js'
-import { isUtf8 } from '../../../env/values.js'
-import { parseJson } from '../../../util/json.js'
-import type { DataWork } from '../decoding/data-job.js'
-import { messagePath } from '../decoding/framing.js'
-import type { SchemaSource } from '../format.js'
-import type { SchemaType } from '../model.js'
-import { TextCache } from '../text-cache.js'
+import { requireHeapForJson } from '../../../env/process/json-memory.ts'
+import type { Job } from '../../../env/threads/executor.ts'
+import { finishesWithin } from '../../../env/time/time-limit.ts'
+import { isUtf8 } from '../../../env/values.ts'
+import { parseJson } from '../../../util/json.ts'
+import type { DataWork } from '../decoding/data-job.ts'
+import { messagePath } from '../decoding/framing.ts'
+import type { SchemaSource } from '../format.ts'
+import type { SchemaType } from '../model.ts'
+import { TextCache } from '../text-cache.ts'
 
 export interface PayloadProblem {
   /** The position of the payload in the job's input. */
@@ -32,11 +32,11 @@ const JSON_OPTIONS = { maxNumberLength: 1000 }
 /** Each compiler is loaded on first use. */
 const COMPILERS: Readonly<Record<SchemaType, () => Promise<Compile>>> = {
   AVRO: async () => {
-    const { avro } = await import('../avro/index.js')
+    const { avro } = await import('../avro/index.ts')
     return (source) => avro.validator(source)
   },
   JSON: async () => {
-    const { json } = await import('../json/index.js')
+    const { json } = await import('../json/index.ts')
     return (source) => {
       const validator = json.validator(source)
       return (data) => {
@@ -48,7 +48,7 @@ const COMPILERS: Readonly<Record<SchemaType, () => Promise<Compile>>> = {
     }
   },
   PROTOBUF: async () => {
-    const { protobuf } = await import('../protobuf/index.js')
+    const { protobuf } = await import('../protobuf/index.ts')
     return (source) => {
       const validate = protobuf.validator(source)
       return (data) => {
@@ -128,12 +128,12 @@ export const recordNameJob: Job<RecordNameWork, { readonly name: string | undefi
 }
 
 async function recordName({ type, source, path }: RecordNameWork): Promise<string | undefined> {
-  if (type === 'AVRO') return (await import('../avro/index.js')).avro.fullName(source)
+  if (type === 'AVRO') return (await import('../avro/index.ts')).avro.fullName(source)
   if (type === 'JSON') {
     const { title } = JSON.parse(source.schema)
     return typeof title === 'string' ? title : undefined
   }
-  const { protobuf } = await import('../protobuf/index.js')
+  const { protobuf } = await import('../protobuf/index.ts')
   try {
     return protobuf.messageName(source, path)
   } catch {

@@ -1,9 +1,9 @@
-import type { SchemaCheck } from '../../../broker/schema-validator.js'
-import { type EncodedData, messagePath } from '../decoding/framing.js'
-import type { Formats } from '../formats.js'
-import type { SubjectSchema } from '../model.js'
-import type { SchemaState } from '../state/schema-state.js'
-import { DEFAULT_CONTEXT, normalizeSubject } from '../state/subject-name.js'
+import type { SchemaCheck } from '../../../broker/schema-validator.ts'
+import { type EncodedData, messagePath } from '../decoding/framing.ts'
+import type { Formats } from '../formats.ts'
+import type { SubjectSchema } from '../model.ts'
+import type { SchemaState } from '../state/schema-state.ts'
+import { DEFAULT_CONTEXT, normalizeSubject } from '../state/subject-name.ts'
 
 /** The causes of a rejection for which an import has advice. */
 export type RejectionCause =
@@ -18,8 +18,11 @@ export type Lookup =
 export class SubjectLookup {
   /** The record names of each schema, by Protobuf message indexes. */
   readonly #names = new WeakMap<SubjectSchema, Map<string, string>>()
+  private readonly formats: Formats
 
-  constructor(private readonly formats: Formats) {}
+  constructor(formats: Formats) {
+    this.formats = formats
+  }
 
   /** @returns a promise only if a worker must first find the schema's record name */
   find(

@@ -1,4 +1,4 @@
-import { Queue } from '../../../util/queue.js'
+import { Queue } from '../../../util/queue.ts'
 
 /**
  * Runs the checks of each topic in order, and those of a limited number of topics concurrently. A slow
@@ -9,8 +9,11 @@ export class TopicQueues {
   readonly #last = new Map<string, Promise<unknown>>()
   readonly #waiting = new Queue<() => void>()
   #running = 0
+  private readonly maxRunning: number
 
-  constructor(private readonly maxRunning: number) {}
+  constructor(maxRunning: number) {
+    this.maxRunning = maxRunning
+  }
 
   async run<T>(topic: string, check: () => Promise<T>): Promise<T> {
     const start = (): Promise<T> => this.#runWhenFree(check)

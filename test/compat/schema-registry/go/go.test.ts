@@ -1,6 +1,6 @@
 import t from 'tap'
-import { unique } from '../../../support/clients/kafkajs.js'
-import { goClients, startRegistry } from '../clients.js'
+import { unique } from '../../../support/clients/kafkajs.ts'
+import { goClients, startRegistry } from '../clients.ts'
 
 const { url } = await startRegistry(t)
 const client = await goClients(t)

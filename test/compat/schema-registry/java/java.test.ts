@@ -1,6 +1,6 @@
 import t from 'tap'
-import { unique } from '../../../support/clients/kafkajs.js'
-import { java, orderOf, registerMoney, startRegistry } from '../clients.js'
+import { unique } from '../../../support/clients/kafkajs.ts'
+import { java, orderOf, registerMoney, startRegistry } from '../clients.ts'
 
 const registry = await startRegistry(t)
 const { url, bootstrap } = registry

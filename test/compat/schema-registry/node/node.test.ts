@@ -1,6 +1,6 @@
 import t from 'tap'
-import { unique } from '../../../support/clients/kafkajs.js'
-import { node, startRegistry } from '../clients.js'
+import { unique } from '../../../support/clients/kafkajs.ts'
+import { node, startRegistry } from '../clients.ts'
 
 const { url } = await startRegistry(t)
 

@@ -1,10 +1,10 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t from 'tap'
-import { startBroker } from '../../../../src/index.js'
-import { runCommand } from '../../../../src/tools/cli/run.js'
-import { temporaryDirectory } from '../../../support/teardown.js'
-import { python } from '../clients.js'
+import { startBroker } from '../../../../src/index.ts'
+import { runCommand } from '../../../../src/tools/cli/run.ts'
+import { temporaryDirectory } from '../../../support/teardown.ts'
+import { python } from '../clients.ts'
 
 const logical = (type: string, logicalType: string) => ({ type, logicalType })
 const DECIMAL = { ...logical('bytes', 'decimal'), precision: 24, scale: 2 }

@@ -1,9 +1,9 @@
 import t from 'tap'
-import { ErrorCode } from '../../../../src/protocol/errors.js'
-import { type DrainOptions, planDrain } from '../../../../src/tools/admin/drain-broker.js'
-import { runCommand } from '../../../../src/tools/cli/run.js'
-import { startKafka, startKafkaCluster } from '../../../support/client/kafka-fixture.js'
-import { until } from '../../../support/until.js'
+import { ErrorCode } from '../../../../src/protocol/errors.ts'
+import { type DrainOptions, planDrain } from '../../../../src/tools/admin/drain-broker.ts'
+import { runCommand } from '../../../../src/tools/cli/run.ts'
+import { startKafka, startKafkaCluster } from '../../../support/client/kafka-fixture.ts'
+import { until } from '../../../support/until.ts'
 
 const replicasAfter = (before: readonly number[][], options: DrainOptions) =>
   planDrain(

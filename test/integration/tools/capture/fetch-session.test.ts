@@ -1,7 +1,7 @@
 import t from 'tap'
-import { startBroker } from '../../../../src/index.js'
-import type { ExchangeDetail } from '../../../../src/tools/capture/views.js'
-import { assertMatch } from '../../../support/assert-match.js'
+import { startBroker } from '../../../../src/index.ts'
+import type { ExchangeDetail } from '../../../../src/tools/capture/views.ts'
+import { assertMatch } from '../../../support/assert-match.ts'
 
 t.test('looks up a fetch session that started before recording in its broker', async (t) => {
   const seed = { topics: { orders: { records: [{ value: 'a' }] } } }

@@ -1,15 +1,15 @@
 import { type AddressInfo, createServer } from 'node:net'
 import t from 'tap'
-import { LazyConnections } from '../../../../src/tools/cli/context/connections.js'
-import { runCommand } from '../../../../src/tools/cli/run.js'
-import { assertMatch, containing } from '../../../support/assert-match.js'
+import { LazyConnections } from '../../../../src/tools/cli/context/connections.ts'
+import { runCommand } from '../../../../src/tools/cli/run.ts'
+import { assertMatch, containing } from '../../../support/assert-match.ts'
 import {
   restartDuringRequest,
   startKafka,
   startKafkaCluster,
-} from '../../../support/client/kafka-fixture.js'
-import { freePort } from '../../../support/ports.js'
-import { until } from '../../../support/until.js'
+} from '../../../support/client/kafka-fixture.ts'
+import { freePort } from '../../../support/ports.ts'
+import { until } from '../../../support/until.ts'
 
 t.test('the client rediscovers a leader or coordinator after it moves', async (t) => {
   const { broker, kafka } = await startKafka(t, { seed: { topics: { orders: {} } } })

@@ -1,8 +1,8 @@
 import t from 'tap'
-import { Admin } from '../../../../src/tools/admin/admin.js'
-import { LatestRecords } from '../../../../src/tools/cluster-client/consumer/latest-records.js'
-import { TopicReader } from '../../../../src/tools/cluster-client/consumer/topic-reader.js'
-import { startKafka } from '../../../support/client/kafka-fixture.js'
+import { Admin } from '../../../../src/tools/admin/admin.ts'
+import { LatestRecords } from '../../../../src/tools/cluster-client/consumer/latest-records.ts'
+import { TopicReader } from '../../../../src/tools/cluster-client/consumer/topic-reader.ts'
+import { startKafka } from '../../../support/client/kafka-fixture.ts'
 
 t.test('the limit counts keys, and not records', async (t) => {
   const latest = new LatestRecords('t', 2, 'Select less')

@@ -1,14 +1,14 @@
 import { Kafka, logLevel } from 'kafkajs'
 import t from 'tap'
-import { startBroker } from '../../../../src/index.js'
-import { isMisspelling } from '../../../../src/tools/diagnostics/diagnosis/evidence/spelling.js'
-import type { Rule } from '../../../../src/tools/diagnostics/diagnosis/rules/rule.js'
-import { RULES } from '../../../../src/tools/diagnostics/diagnosis/rules/rules.js'
-import { ConnectionHistory } from '../../../../src/tools/diagnostics/history/connection-history.js'
-import { MAX_FAILURES, RecentFailures } from '../../../../src/tools/diagnostics/history/failures.js'
-import { assertMatch } from '../../../support/assert-match.js'
-import { diagnoseLater } from '../../../support/problems.js'
-import { until } from '../../../support/until.js'
+import { startBroker } from '../../../../src/index.ts'
+import { isMisspelling } from '../../../../src/tools/diagnostics/diagnosis/evidence/spelling.ts'
+import type { Rule } from '../../../../src/tools/diagnostics/diagnosis/rules/rule.ts'
+import { RULES } from '../../../../src/tools/diagnostics/diagnosis/rules/rules.ts'
+import { ConnectionHistory } from '../../../../src/tools/diagnostics/history/connection-history.ts'
+import { MAX_FAILURES, RecentFailures } from '../../../../src/tools/diagnostics/history/failures.ts'
+import { assertMatch } from '../../../support/assert-match.ts'
+import { diagnoseLater } from '../../../support/problems.ts'
+import { until } from '../../../support/until.ts'
 
 const records = [{ value: 'a' }, { value: 'b' }]
 

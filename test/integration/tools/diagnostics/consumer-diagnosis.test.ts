@@ -1,24 +1,24 @@
 import { Kafka, logLevel } from 'kafkajs'
 import t from 'tap'
-import type { RunningBroker } from '../../../../src/index.js'
-import { ApiKey } from '../../../../src/protocol/api-keys.js'
-import type { ClientsOverview } from '../../../../src/tools/console/clients/clients.js'
-import { isOpen } from '../../../../src/tools/diagnostics/diagnosis/evidence/history-view.js'
-import { listProblems } from '../../../../src/tools/diagnostics/diagnosis/report/problems.js'
+import type { RunningBroker } from '../../../../src/index.ts'
+import { ApiKey } from '../../../../src/protocol/api-keys.ts'
+import type { ClientsOverview } from '../../../../src/tools/console/clients/clients.ts'
+import { isOpen } from '../../../../src/tools/diagnostics/diagnosis/evidence/history-view.ts'
+import { listProblems } from '../../../../src/tools/diagnostics/diagnosis/report/problems.ts'
 import {
   about,
   finding,
   groupSubject,
-} from '../../../../src/tools/diagnostics/diagnosis/rules/finding.js'
-import { MAX_CLOSED } from '../../../../src/tools/diagnostics/history/client-history.js'
-import { assertMatch } from '../../../support/assert-match.js'
-import { commandLine } from '../../../support/command-line.js'
-import { diagnoseLater } from '../../../support/problems.js'
-import { OTHER_METADATA, PROTOCOL_METADATA } from '../../../support/requests/group-requests.js'
-import { addBody, initBody, producerOf } from '../../../support/requests/transaction-requests.js'
-import { until } from '../../../support/until.js'
-import { WireClient } from '../../../support/wire-client.js'
-import { Client, END, historyOf, idsOf, records, start } from './scripted-client.js'
+} from '../../../../src/tools/diagnostics/diagnosis/rules/finding.ts'
+import { MAX_CLOSED } from '../../../../src/tools/diagnostics/history/client-history.ts'
+import { assertMatch } from '../../../support/assert-match.ts'
+import { commandLine } from '../../../support/command-line.ts'
+import { diagnoseLater } from '../../../support/problems.ts'
+import { OTHER_METADATA, PROTOCOL_METADATA } from '../../../support/requests/group-requests.ts'
+import { addBody, initBody, producerOf } from '../../../support/requests/transaction-requests.ts'
+import { until } from '../../../support/until.ts'
+import { WireClient } from '../../../support/wire-client.ts'
+import { Client, END, historyOf, idsOf, records, start } from './scripted-client.ts'
 
 t.test('metadata probes evict each other, but no producer', async (t) => {
   const broker = await start(t)

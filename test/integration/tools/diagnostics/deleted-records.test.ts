@@ -1,17 +1,17 @@
 // Kafka Streams and retention can delete records between a query of the offsets and the read that follows it.
 
 import t, { type Test } from 'tap'
-import { ErrorCode } from '../../../../src/protocol/errors.js'
-import { Admin } from '../../../../src/tools/admin/admin.js'
-import { lagAt, lagsAt } from '../../../../src/tools/admin/inspect/lag.js'
-import { TopicRecords } from '../../../../src/tools/admin/inspect/topic-records.js'
-import { partitionViews } from '../../../../src/tools/admin/partitions.js'
+import { ErrorCode } from '../../../../src/protocol/errors.ts'
+import { Admin } from '../../../../src/tools/admin/admin.ts'
+import { lagAt, lagsAt } from '../../../../src/tools/admin/inspect/lag.ts'
+import { TopicRecords } from '../../../../src/tools/admin/inspect/topic-records.ts'
+import { partitionViews } from '../../../../src/tools/admin/partitions.ts'
 import {
   AbortedPartitions,
   countRecords,
   topicStates,
-} from '../../../../src/tools/diagnostics/diagnosis/evidence/topic-state.js'
-import { startKafka } from '../../../support/client/kafka-fixture.js'
+} from '../../../../src/tools/diagnostics/diagnosis/evidence/topic-state.ts'
+import { startKafka } from '../../../support/client/kafka-fixture.ts'
 
 /** Returns the state of a partition with three records, from before `count` of them were deleted. */
 async function staleState(t: Test, count: number) {

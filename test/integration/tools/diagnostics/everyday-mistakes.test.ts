@@ -1,13 +1,13 @@
 import t from 'tap'
-import { startBroker } from '../../../../src/index.js'
-import { ApiKey } from '../../../../src/protocol/api-keys.js'
-import { encode } from '../../../../src/protocol/codec/index.js'
-import { MetadataRequest } from '../../../../src/protocol/schema/metadata.js'
-import { assertMatch } from '../../../support/assert-match.js'
-import { diagnoseLater } from '../../../support/problems.js'
-import { until } from '../../../support/until.js'
-import { frame, WireClient } from '../../../support/wire-client.js'
-import { Client, idsOf, start } from './scripted-client.js'
+import { startBroker } from '../../../../src/index.ts'
+import { ApiKey } from '../../../../src/protocol/api-keys.ts'
+import { encode } from '../../../../src/protocol/codec/index.ts'
+import { MetadataRequest } from '../../../../src/protocol/schema/metadata.ts'
+import { assertMatch } from '../../../support/assert-match.ts'
+import { diagnoseLater } from '../../../support/problems.ts'
+import { until } from '../../../support/until.ts'
+import { frame, WireClient } from '../../../support/wire-client.ts'
+import { Client, idsOf, start } from './scripted-client.ts'
 
 /** Metadata v12 from the client `x`, without the header's tagged fields. */
 const OLD_HEADER = Buffer.from('0003000c00000001000178', 'hex')

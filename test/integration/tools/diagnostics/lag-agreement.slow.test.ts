@@ -2,21 +2,21 @@
 
 import { Kafka, type Producer } from 'kafkajs'
 import t, { type Test } from 'tap'
-import { type Random, seededRandom } from '../../../../src/env/random.js'
-import type { RunningBroker } from '../../../../src/index.js'
-import { MAX_SEARCHED_BYTES } from '../../../../src/tools/admin/inspect/lag.js'
-import type { GroupReport } from '../../../../src/tools/admin/views.js'
-import type { KafkaOperations } from '../../../../src/tools/cli/context/kafka-operations.js'
-import type { DiagramState } from '../../../../src/tools/console/diagram/model.js'
-import type { GroupsOverview, TopicGroups } from '../../../../src/tools/console/groups/overview.js'
+import { type Random, seededRandom } from '../../../../src/env/random.ts'
+import type { RunningBroker } from '../../../../src/index.ts'
+import { MAX_SEARCHED_BYTES } from '../../../../src/tools/admin/inspect/lag.ts'
+import type { GroupReport } from '../../../../src/tools/admin/views.ts'
+import type { KafkaOperations } from '../../../../src/tools/cli/context/kafka-operations.ts'
+import type { DiagramState } from '../../../../src/tools/console/diagram/model.ts'
+import type { GroupsOverview, TopicGroups } from '../../../../src/tools/console/groups/overview.ts'
 import {
   type GroupDetail,
   groupDetail,
-} from '../../../../src/tools/diagnostics/diagnosis/evidence/group-detail.js'
-import { totalLag } from '../../../../src/tools/diagnostics/diagnosis/evidence/group-lag.js'
-import type { Diagnosis } from '../../../../src/tools/diagnostics/diagnosis/report/diagnose.js'
-import { startKafka } from '../../../support/client/kafka-fixture.js'
-import { until } from '../../../support/until.js'
+} from '../../../../src/tools/diagnostics/diagnosis/evidence/group-detail.ts'
+import { totalLag } from '../../../../src/tools/diagnostics/diagnosis/evidence/group-lag.ts'
+import type { Diagnosis } from '../../../../src/tools/diagnostics/diagnosis/report/diagnose.ts'
+import { startKafka } from '../../../support/client/kafka-fixture.ts'
+import { until } from '../../../support/until.ts'
 
 const SEEDS = Number(process.env.LAG_HISTORIES ?? 10)
 const PARTITIONS = 3

@@ -1,15 +1,15 @@
 import t from 'tap'
-import { analyzeLag } from '../../../../src/tools/admin/inspect/lag-analysis.js'
+import { analyzeLag } from '../../../../src/tools/admin/inspect/lag-analysis.ts'
 import {
   type LagRow,
   OffsetSamples,
   trendOf,
-} from '../../../../src/tools/admin/inspect/lag-rates.js'
-import { lagAnswers } from '../../../../src/tools/admin/inspect/lag-text.js'
-import { watchLag } from '../../../../src/tools/admin/inspect/lag-watch.js'
-import { assertMatch } from '../../../support/assert-match.js'
-import { startKafka } from '../../../support/client/kafka-fixture.js'
-import { commandLine } from '../../../support/command-line.js'
+} from '../../../../src/tools/admin/inspect/lag-rates.ts'
+import { lagAnswers } from '../../../../src/tools/admin/inspect/lag-text.ts'
+import { watchLag } from '../../../../src/tools/admin/inspect/lag-watch.ts'
+import { assertMatch } from '../../../support/assert-match.ts'
+import { startKafka } from '../../../support/client/kafka-fixture.ts'
+import { commandLine } from '../../../support/command-line.ts'
 
 const START_MS = Date.now() - 3_600_000
 const recordsOf = (partition: number, count: number, keyOf: (i: number) => string | null) =>

@@ -1,7 +1,7 @@
 import { Kafka } from 'kafkajs'
 import t from 'tap'
-import { Fixture } from '../../../support/broker-fixture.js'
-import { until } from '../../../support/until.js'
+import { Fixture } from '../../../support/broker-fixture.ts'
+import { until } from '../../../support/until.ts'
 
 const messages = (n: number) => Array.from({ length: n }, (_, i) => ({ value: String(i) }))
 

@@ -2,16 +2,16 @@
 // the rejected records that their topic has not received since.
 
 import t, { type Test } from 'tap'
-import { seededRandom } from '../../../../src/env/random.js'
-import { systemClock } from '../../../../src/env/time/clock.js'
-import { buildBatch } from '../../../../src/protocol/records/builder.js'
-import { isOpen } from '../../../../src/tools/diagnostics/diagnosis/evidence/history-view.js'
-import type { Problem } from '../../../../src/tools/diagnostics/diagnosis/report/problems.js'
-import { assertMatch } from '../../../support/assert-match.js'
-import { type Body, Fixture } from '../../../support/broker-fixture.js'
-import { diagnoseLater } from '../../../support/problems.js'
-import { until } from '../../../support/until.js'
-import { historyOf } from './scripted-client.js'
+import { seededRandom } from '../../../../src/env/random.ts'
+import { systemClock } from '../../../../src/env/time/clock.ts'
+import { buildBatch } from '../../../../src/protocol/records/builder.ts'
+import { isOpen } from '../../../../src/tools/diagnostics/diagnosis/evidence/history-view.ts'
+import type { Problem } from '../../../../src/tools/diagnostics/diagnosis/report/problems.ts'
+import { assertMatch } from '../../../support/assert-match.ts'
+import { type Body, Fixture } from '../../../support/broker-fixture.ts'
+import { diagnoseLater } from '../../../support/problems.ts'
+import { until } from '../../../support/until.ts'
+import { historyOf } from './scripted-client.ts'
 
 /** Longer than the time for which a client may still be retrying. */
 const QUIET_MS = 6000

@@ -1,9 +1,9 @@
 import t from 'tap'
-import { startCluster } from '../../../../src/index.js'
-import { ApiKey } from '../../../../src/protocol/api-keys.js'
-import { buildBatch } from '../../../../src/protocol/records/builder.js'
-import type { MetadataResponse } from '../../../../src/protocol/schema/metadata.js'
-import { WireClient } from '../../../support/wire-client.js'
+import { startCluster } from '../../../../src/index.ts'
+import { ApiKey } from '../../../../src/protocol/api-keys.ts'
+import { buildBatch } from '../../../../src/protocol/records/builder.ts'
+import type { MetadataResponse } from '../../../../src/protocol/schema/metadata.ts'
+import { WireClient } from '../../../support/wire-client.ts'
 
 t.test('a broker with metrics responds to a Produce with topic ids while it stops', async (t) => {
   const cluster = await startCluster({

@@ -1,10 +1,10 @@
 import t from 'tap'
-import { ApiKey } from '../../../../src/protocol/api-keys.js'
-import { Histogram } from '../../../../src/tools/diagnostics/metrics/histogram.js'
-import { PrometheusText } from '../../../../src/tools/diagnostics/metrics/prometheus-text.js'
-import { ControlFixture } from '../../../support/harness/control/control-fixture.js'
-import { RawClient, requestFrame } from '../../../support/network/server-fixture.js'
-import { until } from '../../../support/until.js'
+import { ApiKey } from '../../../../src/protocol/api-keys.ts'
+import { Histogram } from '../../../../src/tools/diagnostics/metrics/histogram.ts'
+import { PrometheusText } from '../../../../src/tools/diagnostics/metrics/prometheus-text.ts'
+import { ControlFixture } from '../../../support/harness/control/control-fixture.ts'
+import { RawClient, requestFrame } from '../../../support/network/server-fixture.ts'
+import { until } from '../../../support/until.ts'
 
 t.test('the broker exposes metrics', async (t) => {
   const control = await ControlFixture.start(t)

@@ -1,16 +1,16 @@
 import { type Consumer, Kafka } from 'kafkajs'
 import t from 'tap'
-import { systemClock } from '../../../../src/env/time/clock.js'
+import { systemClock } from '../../../../src/env/time/clock.ts'
 import {
   gatherEvidence,
   MAX_GROUPS,
-} from '../../../../src/tools/diagnostics/diagnosis/evidence/evidence.js'
-import { ProblemMonitor } from '../../../../src/tools/diagnostics/diagnosis/report/monitor.js'
-import type { TestParts } from '../../../../src/tools/embedded/embedded-kafka.js'
-import { assertMatch } from '../../../support/assert-match.js'
-import { startKafka } from '../../../support/client/kafka-fixture.js'
-import { ManualClock } from '../../../support/storage/storage-fixture.js'
-import { until } from '../../../support/until.js'
+} from '../../../../src/tools/diagnostics/diagnosis/evidence/evidence.ts'
+import { ProblemMonitor } from '../../../../src/tools/diagnostics/diagnosis/report/monitor.ts'
+import type { TestParts } from '../../../../src/tools/embedded/embedded-kafka.ts'
+import { assertMatch } from '../../../support/assert-match.ts'
+import { startKafka } from '../../../support/client/kafka-fixture.ts'
+import { ManualClock } from '../../../support/storage/storage-fixture.ts'
+import { until } from '../../../support/until.ts'
 
 t.test('the monitor reports a slow group but not a batch job, and stops when unused', async (t) => {
   const start = { offsets: { orders: 0 } }

@@ -1,13 +1,13 @@
 import kafkajs, { Kafka, type KafkaConfig, logLevel } from 'kafkajs'
 import t from 'tap'
 import { parse } from 'yaml'
-import { silentLogger } from '../../../../src/env/logger.js'
-import { type BrokerOptions, startBroker, startCluster } from '../../../../src/index.js'
-import { runCommand } from '../../../../src/tools/cli/run.js'
-import { assertMatch } from '../../../support/assert-match.js'
-import { producerOf } from '../../../support/clients/kafkajs.js'
-import { commandLine } from '../../../support/command-line.js'
-import { diagnoseLater } from '../../../support/problems.js'
+import { silentLogger } from '../../../../src/env/logger.ts'
+import { type BrokerOptions, startBroker, startCluster } from '../../../../src/index.ts'
+import { runCommand } from '../../../../src/tools/cli/run.ts'
+import { assertMatch } from '../../../support/assert-match.ts'
+import { producerOf } from '../../../support/clients/kafkajs.ts'
+import { commandLine } from '../../../support/command-line.ts'
+import { diagnoseLater } from '../../../support/problems.ts'
 
 const seed = { topics: { orders: {}, other: {} }, groups: { unrelated: { offsets: { other: 0 } } } }
 const users = { app: 'secret' }

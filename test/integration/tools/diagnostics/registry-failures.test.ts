@@ -1,10 +1,10 @@
 import t from 'tap'
 import { parse } from 'yaml'
-import { type BrokerOptions, type RunningBroker, startBroker } from '../../../../src/index.js'
-import { assertMatch } from '../../../support/assert-match.js'
-import { commandLine } from '../../../support/command-line.js'
-import { diagnoseLater } from '../../../support/problems.js'
-import { until } from '../../../support/until.js'
+import { type BrokerOptions, type RunningBroker, startBroker } from '../../../../src/index.ts'
+import { assertMatch } from '../../../support/assert-match.ts'
+import { commandLine } from '../../../support/command-line.ts'
+import { diagnoseLater } from '../../../support/problems.ts'
+import { until } from '../../../support/until.ts'
 
 async function send(
   { schemaRegistry }: RunningBroker,

@@ -1,16 +1,16 @@
 // The log, the journal and the diagnosis give the reason that the broker has recorded.
 
 import t, { type Test } from 'tap'
-import type { BrokerOptions } from '../../../../src/index.js'
-import { ApiKey } from '../../../../src/protocol/api-keys.js'
-import { ErrorCode } from '../../../../src/protocol/errors.js'
-import { setBaseOffset, updateChecksum } from '../../../../src/protocol/records/batch.js'
-import { buildBatch } from '../../../../src/protocol/records/builder.js'
-import { assertMatch } from '../../../support/assert-match.js'
-import { Fixture } from '../../../support/broker-fixture.js'
-import { RawClient, requestFrame } from '../../../support/network/server-fixture.js'
-import { diagnoseLater } from '../../../support/problems.js'
-import { until } from '../../../support/until.js'
+import type { BrokerOptions } from '../../../../src/index.ts'
+import { ApiKey } from '../../../../src/protocol/api-keys.ts'
+import { ErrorCode } from '../../../../src/protocol/errors.ts'
+import { setBaseOffset, updateChecksum } from '../../../../src/protocol/records/batch.ts'
+import { buildBatch } from '../../../../src/protocol/records/builder.ts'
+import { assertMatch } from '../../../support/assert-match.ts'
+import { Fixture } from '../../../support/broker-fixture.ts'
+import { RawClient, requestFrame } from '../../../support/network/server-fixture.ts'
+import { diagnoseLater } from '../../../support/problems.ts'
+import { until } from '../../../support/until.ts'
 
 const topics = { orders: {}, users: { configs: { 'cleanup.policy': 'compact' } } }
 const CHECKSUM_AT = 17

@@ -1,13 +1,13 @@
 // Clients that outlast their topic, their group or their transaction.
 
 import t from 'tap'
-import type { RunningBroker } from '../../../../src/index.js'
-import { ApiKey } from '../../../../src/protocol/api-keys.js'
-import { assertMatch } from '../../../support/assert-match.js'
-import { diagnoseLater } from '../../../support/problems.js'
-import { fetchBody } from '../../../support/requests/fetch-requests.js'
-import { until } from '../../../support/until.js'
-import { Client, END, historyOf, idsOf, records, start } from './scripted-client.js'
+import type { RunningBroker } from '../../../../src/index.ts'
+import { ApiKey } from '../../../../src/protocol/api-keys.ts'
+import { assertMatch } from '../../../support/assert-match.ts'
+import { diagnoseLater } from '../../../support/problems.ts'
+import { fetchBody } from '../../../support/requests/fetch-requests.ts'
+import { until } from '../../../support/until.ts'
+import { Client, END, historyOf, idsOf, records, start } from './scripted-client.ts'
 
 const UNKNOWN_ID = 'dCKJOkALQlOPIkOV0GU_SA'
 const LONG_MS = 6000

@@ -1,14 +1,14 @@
 // A scripted client, which can stop at an exact request.
 
 import type { Test } from 'tap'
-import { type RunningBroker, startBroker } from '../../../../src/index.js'
-import { ApiKey } from '../../../../src/protocol/api-keys.js'
-import { isOpen } from '../../../../src/tools/diagnostics/diagnosis/evidence/history-view.js'
-import type { TestParts } from '../../../../src/tools/embedded/embedded-kafka.js'
-import { fetchBody } from '../../../support/requests/fetch-requests.js'
-import { ASSIGNMENT, joinBody } from '../../../support/requests/group-requests.js'
-import { until } from '../../../support/until.js'
-import { WireClient } from '../../../support/wire-client.js'
+import { type RunningBroker, startBroker } from '../../../../src/index.ts'
+import { ApiKey } from '../../../../src/protocol/api-keys.ts'
+import { isOpen } from '../../../../src/tools/diagnostics/diagnosis/evidence/history-view.ts'
+import type { TestParts } from '../../../../src/tools/embedded/embedded-kafka.ts'
+import { fetchBody } from '../../../support/requests/fetch-requests.ts'
+import { ASSIGNMENT, joinBody } from '../../../support/requests/group-requests.ts'
+import { until } from '../../../support/until.ts'
+import { WireClient } from '../../../support/wire-client.ts'
 
 export const END = 5
 export const records = Array.from({ length: END }, () => ({ value: 'x' }))
@@ -27,11 +27,12 @@ export async function start(t: Test): Promise<RunningBroker> {
 export class Client {
   readonly #wire: WireClient
   #member = { memberId: '', generationId: -1 }
+  private readonly broker: RunningBroker
+  private readonly groupId: string
 
-  constructor(
-    private readonly broker: RunningBroker,
-    private readonly groupId: string,
-  ) {
+  constructor(broker: RunningBroker, groupId: string) {
+    this.broker = broker
+    this.groupId = groupId
     this.#wire = WireClient.to(broker.bootstrapServers)
   }
 

@@ -1,6 +1,6 @@
 import t from 'tap'
-import { startBroker } from '../../../../src/index.js'
-import { LocalBroker } from '../../../../src/tools/diagnostics/local-broker.js'
+import { startBroker } from '../../../../src/index.ts'
+import { LocalBroker } from '../../../../src/tools/diagnostics/local-broker.ts'
 
 const PARTITIONS = 20
 

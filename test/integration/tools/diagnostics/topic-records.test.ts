@@ -1,9 +1,9 @@
 import { Kafka } from 'kafkajs'
 import t from 'tap'
-import { systemClock } from '../../../../src/env/time/clock.js'
-import { TopicRecords } from '../../../../src/tools/admin/inspect/topic-records.js'
-import { assertMatch } from '../../../support/assert-match.js'
-import { startKafka } from '../../../support/client/kafka-fixture.js'
+import { systemClock } from '../../../../src/env/time/clock.ts'
+import { TopicRecords } from '../../../../src/tools/admin/inspect/topic-records.ts'
+import { assertMatch } from '../../../support/assert-match.ts'
+import { startKafka } from '../../../support/client/kafka-fixture.ts'
 
 t.test('a transaction that commits during a read is included', async (t) => {
   const { broker, kafka } = await startKafka(t, { seed: { topics: { orders: {} } } })

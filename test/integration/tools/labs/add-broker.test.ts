@@ -1,5 +1,5 @@
 import t from 'tap'
-import { Stage } from '../../../../src/tools/labs/stage.js'
+import { Stage } from '../../../../src/tools/labs/stage.ts'
 
 t.test('added brokers take consecutive ids, hold replicas and survive a restart', async (t) => {
   const stage = await Stage.open()

@@ -1,14 +1,14 @@
 import { readFileSync } from 'node:fs'
 import t from 'tap'
-import { seededRandom } from '../../../../src/env/random.js'
+import { seededRandom } from '../../../../src/env/random.ts'
 import {
   type Assign,
   cooperativeSticky,
   range,
   roundRobin,
   sticky,
-} from '../../../../src/tools/labs/client/assignors.js'
-import { Batches } from '../../../../src/tools/labs/client/batches.js'
+} from '../../../../src/tools/labs/client/assignors.ts'
+import { Batches } from '../../../../src/tools/labs/client/batches.ts'
 
 const lines = (file: string) =>
   readFileSync(`test/golden/${file}`, 'utf8')

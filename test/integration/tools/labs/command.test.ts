@@ -1,8 +1,8 @@
 import t from 'tap'
-import { UsageError } from '../../../../src/tools/cli/parsing/usage.js'
-import { runCommand } from '../../../../src/tools/cli/run.js'
-import { labs } from '../../../../src/tools/labs/index.js'
-import { assertMatch } from '../../../support/assert-match.js'
+import { UsageError } from '../../../../src/tools/cli/parsing/usage.ts'
+import { runCommand } from '../../../../src/tools/cli/run.ts'
+import { labs } from '../../../../src/tools/labs/index.ts'
+import { assertMatch } from '../../../support/assert-match.ts'
 
 const NO_WAIT = '--no-wait'
 

@@ -1,12 +1,12 @@
 import { readFileSync } from 'node:fs'
 import t from 'tap'
-import { type Lab, resolveSettings, type Settings } from '../../../../src/tools/labs/lab.js'
-import { type LabReport, Reporter } from '../../../../src/tools/labs/report.js'
-import { runLab } from '../../../../src/tools/labs/run-lab.js'
-import type { Stage } from '../../../../src/tools/labs/stage.js'
-import { course } from '../../../../src/tools/labs/terminal/index.js'
-import { findWinner } from '../../../../src/tools/labs/terminal/throughput.js'
-import { ciOrSoak } from '../../../support/soak.js'
+import { type Lab, resolveSettings, type Settings } from '../../../../src/tools/labs/lab.ts'
+import { type LabReport, Reporter } from '../../../../src/tools/labs/report.ts'
+import { runLab } from '../../../../src/tools/labs/run-lab.ts'
+import type { Stage } from '../../../../src/tools/labs/stage.ts'
+import { course } from '../../../../src/tools/labs/terminal/index.ts'
+import { findWinner } from '../../../../src/tools/labs/terminal/throughput.ts'
+import { ciOrSoak } from '../../../support/soak.ts'
 
 const labs = course.flatMap((chapter) => chapter.labs)
 

@@ -1,9 +1,9 @@
 import t from 'tap'
-import { terminalNarrator } from '../../../../src/tools/cli/commands/labs/lab-narrator.js'
-import { plain } from '../../../../src/tools/cli/terminal/paint.js'
-import { answer, bars, claim, rows, table, text } from '../../../../src/tools/labs/finding.js'
-import type { Lab } from '../../../../src/tools/labs/lab.js'
-import { LabFailure, runLab } from '../../../../src/tools/labs/run-lab.js'
+import { terminalNarrator } from '../../../../src/tools/cli/commands/labs/lab-narrator.ts'
+import { plain } from '../../../../src/tools/cli/terminal/paint.ts'
+import { answer, bars, claim, rows, table, text } from '../../../../src/tools/labs/finding.ts'
+import type { Lab } from '../../../../src/tools/labs/lab.ts'
+import { LabFailure, runLab } from '../../../../src/tools/labs/run-lab.ts'
 
 const lab = (holds: boolean): Lab => ({
   name: 'example',

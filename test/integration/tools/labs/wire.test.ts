@@ -1,8 +1,8 @@
 import t from 'tap'
-import { runCommand } from '../../../../src/tools/cli/run.js'
-import { Stage } from '../../../../src/tools/labs/stage.js'
-import { annotate, fieldsOf, request } from '../../../../src/tools/labs/wire/frame.js'
-import { sendBytes } from '../../../../src/tools/labs/wire/send.js'
+import { runCommand } from '../../../../src/tools/cli/run.ts'
+import { Stage } from '../../../../src/tools/labs/stage.ts'
+import { annotate, fieldsOf, request } from '../../../../src/tools/labs/wire/frame.ts'
+import { sendBytes } from '../../../../src/tools/labs/wire/send.ts'
 
 const produce = (acks: number) =>
   request('Produce', 9, {

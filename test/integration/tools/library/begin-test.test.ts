@@ -1,7 +1,7 @@
 import t from 'tap'
-import { assertMatch, containing } from '../../../support/assert-match.js'
-import { Fixture } from '../../../support/broker-fixture.js'
-import { until } from '../../../support/until.js'
+import { assertMatch, containing } from '../../../support/assert-match.ts'
+import { Fixture } from '../../../support/broker-fixture.ts'
+import { until } from '../../../support/until.ts'
 
 const seed = { topics: { orders: {} } }
 const NOW = { timeoutMs: 0 }

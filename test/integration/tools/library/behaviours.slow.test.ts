@@ -5,18 +5,18 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { connect } from 'node:net'
 import { join } from 'node:path'
 import t from 'tap'
-import { type Logger, silentLogger } from '../../../../src/env/logger.js'
+import { type Logger, silentLogger } from '../../../../src/env/logger.ts'
 import {
   type ApiName,
   type FaultSpec,
   type Seed,
   startCluster,
   type TestScope,
-} from '../../../../src/index.js'
-import { ApiKey } from '../../../../src/protocol/api-keys.js'
-import { containing } from '../../../support/assert-match.js'
-import { temporaryDirectory } from '../../../support/teardown.js'
-import { WireClient } from '../../../support/wire-client.js'
+} from '../../../../src/index.ts'
+import { ApiKey } from '../../../../src/protocol/api-keys.ts'
+import { containing } from '../../../support/assert-match.ts'
+import { temporaryDirectory } from '../../../support/teardown.ts'
+import { WireClient } from '../../../support/wire-client.ts'
 
 interface Step {
   readonly do: readonly [operation: string, ...args: never[]]

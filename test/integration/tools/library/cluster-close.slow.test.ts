@@ -1,5 +1,5 @@
 import t from 'tap'
-import { run } from '../../../support/run.js'
+import { run } from '../../../support/run.ts'
 
 const SAMSA = new URL('../../../../src/index.js', import.meta.url).href
 

@@ -1,10 +1,10 @@
 import kafkajs from 'kafkajs'
 import t, { type Test } from 'tap'
-import { type RunningCluster, startCluster } from '../../../../src/index.js'
-import { assertMatch } from '../../../support/assert-match.js'
-import { FixtureClient, metadataBody } from '../../../support/broker-fixture.js'
-import { until } from '../../../support/until.js'
-import { WireClient } from '../../../support/wire-client.js'
+import { type RunningCluster, startCluster } from '../../../../src/index.ts'
+import { assertMatch } from '../../../support/assert-match.ts'
+import { FixtureClient, metadataBody } from '../../../support/broker-fixture.ts'
+import { until } from '../../../support/until.ts'
+import { WireClient } from '../../../support/wire-client.ts'
 
 const { Kafka } = kafkajs
 const TOPIC = 'orders'

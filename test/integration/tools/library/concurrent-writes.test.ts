@@ -1,8 +1,8 @@
 // Writes of the test API can be concurrent, with each other and with a client.
 
 import t from 'tap'
-import { type RunningBrokers, startBroker, startCluster } from '../../../../src/index.js'
-import { Fixture, metadataBody } from '../../../support/broker-fixture.js'
+import { type RunningBrokers, startBroker, startCluster } from '../../../../src/index.ts'
+import { Fixture, metadataBody } from '../../../support/broker-fixture.ts'
 
 const SCHEMA = '{"type":"record","name":"Order","fields":[{"name":"id","type":"string"}]}'
 /** Head starts of one write over another, in microtasks. They span the steps of a write. */

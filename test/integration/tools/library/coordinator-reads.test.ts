@@ -1,7 +1,7 @@
 // The test API shows the coordinator writes that are in flight, and reports a coordinator whose disk has failed.
 import t from 'tap'
-import { startBroker, startCluster } from '../../../../src/index.js'
-import { until } from '../../../support/until.js'
+import { startBroker, startCluster } from '../../../../src/index.ts'
+import { until } from '../../../support/until.ts'
 
 const seed = {
   topics: { orders: { records: [{ value: 'a' }, { value: 'b' }] } },

@@ -4,15 +4,15 @@ import { Writable } from 'node:stream'
 import { Kafka, type KafkaConfig, logLevel } from 'kafkajs'
 import pino from 'pino'
 import t from 'tap'
-import { startBroker } from '../../../../src/index.js'
-import { ApiKey } from '../../../../src/protocol/api-keys.js'
-import { ErrorCode } from '../../../../src/protocol/errors.js'
-import { assertMatch } from '../../../support/assert-match.js'
-import { type Body, Fixture, metadataBody } from '../../../support/broker-fixture.js'
-import { LOOPBACK_ADDRESSES } from '../../../support/loopback.js'
-import { temporaryDirectory } from '../../../support/teardown.js'
-import { until } from '../../../support/until.js'
-import { WireClient } from '../../../support/wire-client.js'
+import { startBroker } from '../../../../src/index.ts'
+import { ApiKey } from '../../../../src/protocol/api-keys.ts'
+import { ErrorCode } from '../../../../src/protocol/errors.ts'
+import { assertMatch } from '../../../support/assert-match.ts'
+import { type Body, Fixture, metadataBody } from '../../../support/broker-fixture.ts'
+import { LOOPBACK_ADDRESSES } from '../../../support/loopback.ts'
+import { temporaryDirectory } from '../../../support/teardown.ts'
+import { until } from '../../../support/until.ts'
+import { WireClient } from '../../../support/wire-client.ts'
 
 t.test('listens on both loopback addresses and advertises the one each client used', async (t) => {
   const { broker } = await Fixture.start(t)
@@ -224,7 +224,11 @@ t.test('close completes pending fetches and joins', async (t) => {
 class WinstonLike {
   readonly transports = []
   readonly format = JSON
-  constructor(readonly out: Writable) {}
+  readonly out: Writable
+
+  constructor(out: Writable) {
+    this.out = out
+  }
   readonly debug = (message: string, meta: object) => this.#write('debug', message, meta)
   readonly info = (message: string, meta: object) => this.#write('info', message, meta)
   readonly warn = (message: string, meta: object) => this.#write('warn', message, meta)

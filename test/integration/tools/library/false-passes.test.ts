@@ -2,12 +2,12 @@
 
 import { type Consumer, Kafka } from 'kafkajs'
 import t, { type Test } from 'tap'
-import { silentLogger } from '../../../../src/env/logger.js'
-import { type BrokerOptions, startBroker } from '../../../../src/index.js'
-import { KAFKA_EXPIRATION } from '../../../../src/tools/embedded/options/expiration.js'
-import { assertMatch } from '../../../support/assert-match.js'
-import { disconnectPermanently } from '../../../support/clients/kafkajs.js'
-import { temporaryDirectory } from '../../../support/teardown.js'
+import { silentLogger } from '../../../../src/env/logger.ts'
+import { type BrokerOptions, startBroker } from '../../../../src/index.ts'
+import { KAFKA_EXPIRATION } from '../../../../src/tools/embedded/options/expiration.ts'
+import { assertMatch } from '../../../support/assert-match.ts'
+import { disconnectPermanently } from '../../../support/clients/kafkajs.ts'
+import { temporaryDirectory } from '../../../support/teardown.ts'
 
 const ONE = { records: [{ value: 'seeded' }] }
 const EMPTY = { topics: { orders: {}, refunds: {} } }

@@ -1,10 +1,10 @@
 import { Kafka } from 'kafkajs'
 import t from 'tap'
-import { WaitTimeoutError } from '../../../../src/index.js'
-import { TestTopic } from '../../../../src/tools/embedded/api/test-topic.js'
-import { assertMatch } from '../../../support/assert-match.js'
-import { Fixture, metadataBody } from '../../../support/broker-fixture.js'
-import { until } from '../../../support/until.js'
+import { WaitTimeoutError } from '../../../../src/index.ts'
+import { TestTopic } from '../../../../src/tools/embedded/api/test-topic.ts'
+import { assertMatch } from '../../../support/assert-match.ts'
+import { Fixture, metadataBody } from '../../../support/broker-fixture.ts'
+import { until } from '../../../support/until.ts'
 
 const SHORT = { timeoutMs: 30 }
 

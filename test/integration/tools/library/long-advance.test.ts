@@ -1,15 +1,15 @@
 // A virtual clock skips the periodic checks that have no work, which must change no result.
 
 import t, { type Test } from 'tap'
-import { VirtualClock } from '../../../../src/env/time/virtual-clock.js'
-import { type RecordView, type RunningBroker, startCluster } from '../../../../src/index.js'
-import { buildBatch } from '../../../../src/protocol/records/index.js'
-import { KAFKA_EXPIRATION } from '../../../../src/tools/embedded/options/expiration.js'
-import { assertMatch } from '../../../support/assert-match.js'
-import { type Body, Fixture } from '../../../support/broker-fixture.js'
-import { ShareMember } from '../../../support/share-member.js'
-import { temporaryDirectory } from '../../../support/teardown.js'
-import { until } from '../../../support/until.js'
+import { VirtualClock } from '../../../../src/env/time/virtual-clock.ts'
+import { type RecordView, type RunningBroker, startCluster } from '../../../../src/index.ts'
+import { buildBatch } from '../../../../src/protocol/records/index.ts'
+import { KAFKA_EXPIRATION } from '../../../../src/tools/embedded/options/expiration.ts'
+import { assertMatch } from '../../../support/assert-match.ts'
+import { type Body, Fixture } from '../../../support/broker-fixture.ts'
+import { ShareMember } from '../../../support/share-member.ts'
+import { temporaryDirectory } from '../../../support/teardown.ts'
+import { until } from '../../../support/until.ts'
 
 const minutes = (count: number): string => String(count * 60_000)
 

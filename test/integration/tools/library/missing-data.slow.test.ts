@@ -1,9 +1,9 @@
 import t, { type Test } from 'tap'
-import { silentLogger } from '../../../../src/env/logger.js'
-import { startBroker, startCluster } from '../../../../src/index.js'
-import { runCommand } from '../../../../src/tools/cli/run.js'
-import { containing } from '../../../support/assert-match.js'
-import { until } from '../../../support/until.js'
+import { silentLogger } from '../../../../src/env/logger.ts'
+import { startBroker, startCluster } from '../../../../src/index.ts'
+import { runCommand } from '../../../../src/tools/cli/run.ts'
+import { containing } from '../../../support/assert-match.ts'
+import { until } from '../../../support/until.ts'
 
 /** Without elections, an outage lasts until the test ends it. */
 const NO_FAILOVER = { 'broker.session.timeout.ms': '60000', 'replica.lag.time.max.ms': '60000' }

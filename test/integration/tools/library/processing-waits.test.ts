@@ -1,12 +1,12 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { type Consumer, type ConsumerRunConfig, Kafka } from 'kafkajs'
 import t, { type Test } from 'tap'
-import { silentLogger } from '../../../../src/env/logger.js'
-import { type BrokerOptions, SkippedRecordsError, startBroker } from '../../../../src/index.js'
-import { Fixture } from '../../../support/broker-fixture.js'
-import { disconnectPermanently } from '../../../support/clients/kafkajs.js'
-import { ShareMember } from '../../../support/share-member.js'
-import { until } from '../../../support/until.js'
+import { silentLogger } from '../../../../src/env/logger.ts'
+import { type BrokerOptions, SkippedRecordsError, startBroker } from '../../../../src/index.ts'
+import { Fixture } from '../../../support/broker-fixture.ts'
+import { disconnectPermanently } from '../../../support/clients/kafkajs.ts'
+import { ShareMember } from '../../../support/share-member.ts'
+import { until } from '../../../support/until.ts'
 
 const seed = { topics: { orders: { records: [{ value: 'seeded' }] }, payments: {}, receipts: {} } }
 const NOW = { timeoutMs: 0 }

@@ -1,5 +1,5 @@
 import t from 'tap'
-import { startBroker, startCluster } from '../../../../src/index.js'
+import { startBroker, startCluster } from '../../../../src/index.ts'
 
 t.test('a test adds data without a client', async (t) => {
   const broker = await startBroker()

@@ -1,5 +1,5 @@
 import t from 'tap'
-import { Fixture } from '../../../support/broker-fixture.js'
+import { Fixture } from '../../../support/broker-fixture.ts'
 
 t.test('throttling uses system time even with a virtual clock', async (t) => {
   const config = { 'quota.window.num': '2', 'quota.window.size.seconds': '1' }

@@ -1,7 +1,7 @@
 import t from 'tap'
-import { startBroker } from '../../../../src/index.js'
-import { ApiKey } from '../../../../src/protocol/api-keys.js'
-import { WireClient } from '../../../support/wire-client.js'
+import { startBroker } from '../../../../src/index.ts'
+import { ApiKey } from '../../../../src/protocol/api-keys.ts'
+import { WireClient } from '../../../support/wire-client.ts'
 
 t.test('a reset deletes a group during its first rebalance', async (t) => {
   await using broker = await startBroker({

@@ -1,12 +1,12 @@
 import t from 'tap'
-import { type ShareRecordView, startCluster } from '../../../../src/index.js'
-import { assertMatch } from '../../../support/assert-match.js'
-import { Fixture, FixtureClient } from '../../../support/broker-fixture.js'
-import { ControlFixture } from '../../../support/harness/control/control-fixture.js'
-import { ShareMember } from '../../../support/share-member.js'
-import type { Teardown } from '../../../support/teardown.js'
-import { until } from '../../../support/until.js'
-import { WireClient } from '../../../support/wire-client.js'
+import { type ShareRecordView, startCluster } from '../../../../src/index.ts'
+import { assertMatch } from '../../../support/assert-match.ts'
+import { Fixture, FixtureClient } from '../../../support/broker-fixture.ts'
+import { ControlFixture } from '../../../support/harness/control/control-fixture.ts'
+import { ShareMember } from '../../../support/share-member.ts'
+import type { Teardown } from '../../../support/teardown.ts'
+import { until } from '../../../support/until.ts'
+import { WireClient } from '../../../support/wire-client.ts'
 
 const RELEASE = 2
 const REJECT = 3

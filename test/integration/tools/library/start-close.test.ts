@@ -2,10 +2,10 @@ import { existsSync, mkdirSync, mkdtempSync, readdirSync, readlinkSync, rmSync }
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import t from 'tap'
-import { type BrokerOptions, startBroker } from '../../../../src/index.js'
-import { FixtureClient } from '../../../support/broker-fixture.js'
-import { until } from '../../../support/until.js'
-import { WireClient } from '../../../support/wire-client.js'
+import { type BrokerOptions, startBroker } from '../../../../src/index.ts'
+import { FixtureClient } from '../../../support/broker-fixture.ts'
+import { until } from '../../../support/until.ts'
+import { WireClient } from '../../../support/wire-client.ts'
 
 const CYCLES = 20
 

@@ -1,8 +1,8 @@
 import t from 'tap'
-import { ErrorCode } from '../../../../src/protocol/errors.js'
-import { assertMatch } from '../../../support/assert-match.js'
-import { type Body, Fixture } from '../../../support/broker-fixture.js'
-import { statelessTopology, streamsBody } from '../../../support/requests/streams-requests.js'
+import { ErrorCode } from '../../../../src/protocol/errors.ts'
+import { assertMatch } from '../../../support/assert-match.ts'
+import { type Body, Fixture } from '../../../support/broker-fixture.ts'
+import { statelessTopology, streamsBody } from '../../../support/requests/streams-requests.ts'
 
 const GROUP = 'word-count'
 const ALL = ['0_0', '0_1']

@@ -1,9 +1,9 @@
 import { connect } from 'node:net'
 import { runInNewContext } from 'node:vm'
 import t from 'tap'
-import { type RunningBroker, startBroker, WaitTimeoutError } from '../../../../src/index.js'
-import { assertMatch } from '../../../support/assert-match.js'
-import { Fixture } from '../../../support/broker-fixture.js'
+import { type RunningBroker, startBroker, WaitTimeoutError } from '../../../../src/index.ts'
+import { assertMatch } from '../../../support/assert-match.ts'
+import { Fixture } from '../../../support/broker-fixture.ts'
 
 /** Installs fake timers that never fire, and freezes `Date.now`. */
 function freezeTimers(t: { teardown(end: () => void): void }): void {

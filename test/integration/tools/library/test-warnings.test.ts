@@ -1,10 +1,10 @@
 import { type Consumer, type ConsumerRunConfig, Kafka } from 'kafkajs'
 import t, { type Test } from 'tap'
-import { silentLogger } from '../../../../src/env/logger.js'
-import { type BrokerOptions, SkippedRecordsError, startBroker } from '../../../../src/index.js'
-import { assertMatch } from '../../../support/assert-match.js'
-import { Fixture } from '../../../support/broker-fixture.js'
-import { disconnectPermanently } from '../../../support/clients/kafkajs.js'
+import { silentLogger } from '../../../../src/env/logger.ts'
+import { type BrokerOptions, SkippedRecordsError, startBroker } from '../../../../src/index.ts'
+import { assertMatch } from '../../../support/assert-match.ts'
+import { Fixture } from '../../../support/broker-fixture.ts'
+import { disconnectPermanently } from '../../../support/clients/kafkajs.ts'
 
 const ONE = { records: [{ value: 'a' }] }
 const seed = { topics: { orders: {}, refunds: {}, payments: {}, rates: ONE } }

@@ -5,16 +5,16 @@ import { once } from 'node:events'
 import { createInterface } from 'node:readline'
 import { fileURLToPath } from 'node:url'
 import t, { type Test } from 'tap'
-import { type Random, seededRandom } from '../../../../src/env/random.js'
-import { ApiKey } from '../../../../src/protocol/api-keys.js'
-import { apis } from '../../../../src/protocol/apis.js'
-import { decode } from '../../../../src/protocol/codec/index.js'
-import { buildBatch } from '../../../../src/protocol/records/index.js'
-import { type Body, FixtureClient } from '../../../support/broker-fixture.js'
-import { requestFrame } from '../../../support/network/server-fixture.js'
-import { ciOrSoak } from '../../../support/soak.js'
-import { temporaryDirectory } from '../../../support/teardown.js'
-import { WireClient } from '../../../support/wire-client.js'
+import { type Random, seededRandom } from '../../../../src/env/random.ts'
+import { ApiKey } from '../../../../src/protocol/api-keys.ts'
+import { apis } from '../../../../src/protocol/apis.ts'
+import { decode } from '../../../../src/protocol/codec/index.ts'
+import { buildBatch } from '../../../../src/protocol/records/index.ts'
+import { type Body, FixtureClient } from '../../../support/broker-fixture.ts'
+import { requestFrame } from '../../../support/network/server-fixture.ts'
+import { ciOrSoak } from '../../../support/soak.ts'
+import { temporaryDirectory } from '../../../support/teardown.ts'
+import { WireClient } from '../../../support/wire-client.ts'
 
 const HOST = fileURLToPath(new URL('throwing-host.js', import.meta.url))
 const PARTITIONS = [0, 1, 2, 3]
@@ -36,13 +36,12 @@ class PipeliningClient {
   readonly sentBatches: Buffer[] = []
   readonly #wire: WireClient
   #correlationId: number
+  private readonly partition: number
+  private readonly random: Random
 
-  constructor(
-    t: Test,
-    address: string,
-    private readonly partition: number,
-    private readonly random: Random,
-  ) {
+  constructor(t: Test, address: string, partition: number, random: Random) {
+    this.partition = partition
+    this.random = random
     this.#wire = WireClient.to(address)
     this.#correlationId = 1000 * partition
     t.teardown(() => this.#wire.close())

@@ -3,8 +3,8 @@
 
 import { createHook } from 'node:async_hooks'
 import { once } from 'node:events'
-import { seededRandom } from '../../../../src/env/random.js'
-import { startBroker } from '../../../../src/index.js'
+import { seededRandom } from '../../../../src/env/random.ts'
+import { startBroker } from '../../../../src/index.ts'
 
 class HostError extends Error {}
 

@@ -1,12 +1,12 @@
 import { Kafka } from 'kafkajs'
 import t, { type Test } from 'tap'
-import { silentLogger } from '../../../../src/env/logger.js'
-import type { BrokerOptions, FaultSpec } from '../../../../src/index.js'
-import { assertMatch } from '../../../support/assert-match.js'
-import { Fixture } from '../../../support/broker-fixture.js'
-import { disconnectPermanently } from '../../../support/clients/kafkajs.js'
-import { ShareMember } from '../../../support/share-member.js'
-import { until } from '../../../support/until.js'
+import { silentLogger } from '../../../../src/env/logger.ts'
+import type { BrokerOptions, FaultSpec } from '../../../../src/index.ts'
+import { assertMatch } from '../../../support/assert-match.ts'
+import { Fixture } from '../../../support/broker-fixture.ts'
+import { disconnectPermanently } from '../../../support/clients/kafkajs.ts'
+import { ShareMember } from '../../../support/share-member.ts'
+import { until } from '../../../support/until.ts'
 
 const NEVER_FIRED = { name: 'TestWarningsError', message: /topic=odrers\) never fired/ }
 

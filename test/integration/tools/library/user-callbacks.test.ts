@@ -2,10 +2,10 @@
 
 import { AsyncLocalStorage } from 'node:async_hooks'
 import t, { type Test } from 'tap'
-import type { Logger } from '../../../../src/index.js'
-import { ErrorCode } from '../../../../src/protocol/errors.js'
-import { isolateCallback } from '../../../../src/tools/embedded/checks/user-callback.js'
-import { type Body, Fixture } from '../../../support/broker-fixture.js'
+import type { Logger } from '../../../../src/index.ts'
+import { ErrorCode } from '../../../../src/protocol/errors.ts'
+import { isolateCallback } from '../../../../src/tools/embedded/checks/user-callback.ts'
+import { type Body, Fixture } from '../../../support/broker-fixture.ts'
 
 const failure = new Error('expected billing')
 const seed = { topics: { orders: {} } }

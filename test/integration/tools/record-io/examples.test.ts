@@ -1,8 +1,8 @@
 // Files that users have reported, at every entry point. A refusal writes nothing, and all of its advice works.
 import { gzipSync } from 'node:zlib'
 import t from 'tap'
-import type { RowOptions } from '../../../../src/tools/record-io/read/row-options.js'
-import { type Outcome, startEntryPoints, TOPIC } from '../../../support/entry-points.js'
+import type { RowOptions } from '../../../../src/tools/record-io/read/row-options.ts'
+import { type Outcome, startEntryPoints, TOPIC } from '../../../support/entry-points.ts'
 
 const { broker, save, samsa, withOptions, withoutOptions, produce } = await startEntryPoints(t)
 const bootstrap = ['--bootstrap', broker.bootstrapServers]

@@ -1,12 +1,12 @@
 // The reader's guards are silent for ordinary data, and their errors have the line and advice that works.
 import * as fc from 'fast-check'
 import t from 'tap'
-import { parseRules } from '../../../../src/controller/rules/rules-file.js'
-import { topicConfigs } from '../../../../src/metadata/config/topic-configs.js'
-import { streamedText } from '../../../../src/tools/record-io/read/file-content.js'
-import type { RowOptions } from '../../../../src/tools/record-io/read/row-options.js'
-import { textChunks, textOf } from '../../../../src/util/text.js'
-import { startEntryPoints } from '../../../support/entry-points.js'
+import { parseRules } from '../../../../src/controller/rules/rules-file.ts'
+import { topicConfigs } from '../../../../src/metadata/config/topic-configs.ts'
+import { streamedText } from '../../../../src/tools/record-io/read/file-content.ts'
+import type { RowOptions } from '../../../../src/tools/record-io/read/row-options.ts'
+import { textChunks, textOf } from '../../../../src/util/text.ts'
+import { startEntryPoints } from '../../../support/entry-points.ts'
 
 const { broker, save, withOptions } = await startEntryPoints(t)
 const entryPoints = Object.entries(withOptions)

@@ -1,9 +1,9 @@
 // One random table, in every form in which people save it, gives the same records at every entry point.
 import { gzipSync } from 'node:zlib'
 import t from 'tap'
-import { seededRandom } from '../../../../src/env/random.js'
-import type { RowOptions } from '../../../../src/tools/record-io/read/row-options.js'
-import { type DataFile, type Outcome, startEntryPoints } from '../../../support/entry-points.js'
+import { seededRandom } from '../../../../src/env/random.ts'
+import type { RowOptions } from '../../../../src/tools/record-io/read/row-options.ts'
+import { type DataFile, type Outcome, startEntryPoints } from '../../../support/entry-points.ts'
 
 const SEED = Number(process.env.SAVED_FORMS_SEED ?? 1)
 /** By default, each syntax is saved in only some ways. */

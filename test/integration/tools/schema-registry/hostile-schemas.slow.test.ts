@@ -1,7 +1,7 @@
 import { request } from 'node:http'
 import t from 'tap'
-import { tryBodies } from '../../../support/schema-registry/random-bodies.js'
-import { RegistryFixture, V1 } from '../../../support/schema-registry/registry-fixture.js'
+import { tryBodies } from '../../../support/schema-registry/random-bodies.ts'
+import { RegistryFixture, V1 } from '../../../support/schema-registry/registry-fixture.ts'
 
 const PATH = '/subjects/x/versions'
 const MEBIBYTE = 1024 * 1024

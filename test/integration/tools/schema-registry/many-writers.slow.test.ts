@@ -1,6 +1,6 @@
 import t from 'tap'
-import { registerConcurrently } from '../../../support/schema-registry/many-writers.js'
-import { registryOn, startRegistry } from '../../../support/schema-registry/started-registry.js'
+import { registerConcurrently } from '../../../support/schema-registry/many-writers.ts'
+import { registryOn, startRegistry } from '../../../support/schema-registry/started-registry.ts'
 
 t.test('100 writers register 1,000 schemas', async (t) => {
   const { registry } = await startRegistry(t)

@@ -1,5 +1,5 @@
 import t from 'tap'
-import { RegistryFixture } from '../../../support/schema-registry/registry-fixture.js'
+import { RegistryFixture } from '../../../support/schema-registry/registry-fixture.ts'
 
 /** Keys as Confluent's registry wrote them before version 4: the same fields in another order. */
 const RECORDS = [

@@ -1,7 +1,7 @@
 import t from 'tap'
-import { tryBodies } from '../../../support/schema-registry/random-bodies.js'
-import { RegistryFixture } from '../../../support/schema-registry/registry-fixture.js'
-import { ciOrSoak } from '../../../support/soak.js'
+import { tryBodies } from '../../../support/schema-registry/random-bodies.ts'
+import { RegistryFixture } from '../../../support/schema-registry/registry-fixture.ts'
+import { ciOrSoak } from '../../../support/soak.ts'
 
 const COUNT = ciOrSoak(2_000, 10_000)
 

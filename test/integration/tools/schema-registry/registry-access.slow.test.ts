@@ -1,7 +1,7 @@
 import https from 'node:https'
 import t from 'tap'
-import { startCluster } from '../../../../src/index.js'
-import { RegistryFixture } from '../../../support/schema-registry/registry-fixture.js'
+import { startCluster } from '../../../../src/index.ts'
+import { RegistryFixture } from '../../../support/schema-registry/registry-fixture.ts'
 
 const basic = (login: string) => ({
   authorization: `Basic ${Buffer.from(login).toString('base64')}`,

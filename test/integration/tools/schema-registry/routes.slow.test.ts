@@ -1,6 +1,6 @@
 import t, { type Test } from 'tap'
-import { assertMatch, containing } from '../../../support/assert-match.js'
-import { RegistryFixture, V1 } from '../../../support/schema-registry/registry-fixture.js'
+import { assertMatch, containing } from '../../../support/assert-match.ts'
+import { RegistryFixture, V1 } from '../../../support/schema-registry/registry-fixture.ts'
 
 /** A record with these fields; `?` makes one optional. */
 const record = (name: string, ...fields: string[]) => ({

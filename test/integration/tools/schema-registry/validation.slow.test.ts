@@ -1,12 +1,12 @@
 import t from 'tap'
-import { startBroker, startCluster } from '../../../../src/index.js'
-import { ApiKey } from '../../../../src/protocol/api-keys.js'
-import { ErrorCode } from '../../../../src/protocol/errors.js'
-import { buildBatch, type RecordInput } from '../../../../src/protocol/records/builder.js'
-import { CompressionType } from '../../../../src/protocol/records/index.js'
-import type { ProduceResponse } from '../../../../src/protocol/schema/produce.js'
-import { warningLog } from '../../../support/warning-log.js'
-import { splitAddress, WireClient } from '../../../support/wire-client.js'
+import { startBroker, startCluster } from '../../../../src/index.ts'
+import { ApiKey } from '../../../../src/protocol/api-keys.ts'
+import { ErrorCode } from '../../../../src/protocol/errors.ts'
+import { buildBatch, type RecordInput } from '../../../../src/protocol/records/builder.ts'
+import { CompressionType } from '../../../../src/protocol/records/index.ts'
+import type { ProduceResponse } from '../../../../src/protocol/schema/produce.ts'
+import { warningLog } from '../../../support/warning-log.ts'
+import { splitAddress, WireClient } from '../../../support/wire-client.ts'
 
 // test/compat/production checks all formats and strategies with Confluent's serializers.
 

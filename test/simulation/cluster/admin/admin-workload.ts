@@ -1,13 +1,13 @@
-import { ErrorCode, errorName } from '../../../../src/protocol/errors.js'
+import { ErrorCode, errorName } from '../../../../src/protocol/errors.ts'
 import {
   AlterUserScramCredentialsRequest,
   AlterUserScramCredentialsResponse,
-} from '../../../../src/protocol/schema/alter-user-scram-credentials.js'
-import { assertInvariant } from '../../../support/broken-invariant.js'
-import { Client } from '../../../support/cluster/client.js'
-import { Actors } from '../actors.js'
-import type { SimulatedWorkload, SimulationContext } from '../simulated-workload.js'
-import { inspect, ReadModel } from './read-model.js'
+} from '../../../../src/protocol/schema/alter-user-scram-credentials.ts'
+import { assertInvariant } from '../../../support/broken-invariant.ts'
+import { Client } from '../../../support/cluster/client.ts'
+import { Actors } from '../actors.ts'
+import type { SimulatedWorkload, SimulationContext } from '../simulated-workload.ts'
+import { inspect, ReadModel } from './read-model.ts'
 
 const CLIENTS = 60
 const SCRAM_SHA_256 = 1
@@ -20,8 +20,10 @@ export class AdminWorkload implements SimulatedWorkload {
   /** The users whose creation was acknowledged. Deleting one twice fails, which reveals a repeated request. */
   readonly #users: string[] = []
   #createdUsers = 0
+  private readonly context: SimulationContext
 
-  constructor(private readonly context: SimulationContext) {
+  constructor(context: SimulationContext) {
+    this.context = context
     const { cluster } = context
     this.#actors = new Actors(context)
     const environment = {

@@ -1,39 +1,39 @@
-import { OFFSETS_TOPIC } from '../../../../src/coordinator/group/offsets-topic.js'
-import { TRANSACTION_STATE_TOPIC } from '../../../../src/coordinator/transaction/transaction-config.js'
+import { OFFSETS_TOPIC } from '../../../../src/coordinator/group/offsets-topic.ts'
+import { TRANSACTION_STATE_TOPIC } from '../../../../src/coordinator/transaction/transaction-config.ts'
 import {
   requireTransactionState,
   transactionStateName,
-} from '../../../../src/coordinator/transaction/transaction-state.js'
-import { ErrorCode } from '../../../../src/protocol/errors.js'
-import { groupRecords, transactionRecords } from '../../../../src/protocol/record-types.js'
+} from '../../../../src/coordinator/transaction/transaction-state.ts'
+import { ErrorCode } from '../../../../src/protocol/errors.ts'
+import { groupRecords, transactionRecords } from '../../../../src/protocol/record-types.ts'
 import {
   ConsumerGroupDescribeRequest,
   ConsumerGroupDescribeResponse,
-} from '../../../../src/protocol/schema/consumer-group-describe.js'
+} from '../../../../src/protocol/schema/consumer-group-describe.ts'
 import {
   DescribeTransactionsRequest,
   DescribeTransactionsResponse,
-} from '../../../../src/protocol/schema/describe-transactions.js'
+} from '../../../../src/protocol/schema/describe-transactions.ts'
 import {
   ListGroupsRequest,
   ListGroupsResponse,
-} from '../../../../src/protocol/schema/list-groups.js'
+} from '../../../../src/protocol/schema/list-groups.ts'
 import {
   ListTransactionsRequest,
   ListTransactionsResponse,
-} from '../../../../src/protocol/schema/list-transactions.js'
+} from '../../../../src/protocol/schema/list-transactions.ts'
 import {
   ShareGroupDescribeRequest,
   ShareGroupDescribeResponse,
-} from '../../../../src/protocol/schema/share-group-describe.js'
+} from '../../../../src/protocol/schema/share-group-describe.ts'
 import type {
   TransactionLogKey,
   TransactionLogValue,
-} from '../../../../src/protocol/schema/transaction-records.js'
-import { assertInvariant } from '../../../support/broken-invariant.js'
-import type { Client } from '../../../support/cluster/client.js'
-import { decodeBatch } from '../coordinators/records.js'
-import type { SimulationContext } from '../simulated-workload.js'
+} from '../../../../src/protocol/schema/transaction-records.ts'
+import { assertInvariant } from '../../../support/broken-invariant.ts'
+import type { Client } from '../../../support/cluster/client.ts'
+import { decodeBatch } from '../coordinators/records.ts'
+import type { SimulationContext } from '../simulated-workload.ts'
 
 /** The fields that a group record may have. */
 interface GroupFields {
@@ -54,8 +54,10 @@ interface DescribedGroup {
 /** Checks that lists and descriptions show only what a committed record states. `OffsetModel` covers offsets. */
 export class ReadModel {
   readonly #facts = new Set<string>()
+  private readonly context: SimulationContext
 
-  constructor(private readonly context: SimulationContext) {
+  constructor(context: SimulationContext) {
+    this.context = context
     const { observer, counters } = context
     observer.onCommitted.push((batch, { topic }) => {
       if (topic === OFFSETS_TOPIC) this.#addGroupFacts(batch)

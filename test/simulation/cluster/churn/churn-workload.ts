@@ -1,21 +1,23 @@
-import { Operator } from '../../../support/cluster/operator.js'
-import { Actors } from '../actors.js'
-import type { ModelClient } from '../model-client.js'
-import type { SimulatedWorkload, SimulationContext } from '../simulated-workload.js'
-import { LONG_LIVED_TOPIC, TOPICS } from '../topics.js'
-import { KeyedProducer } from './keyed-producer.js'
-import { randomFetch } from './random-fetch.js'
-import { randomLookup } from './random-lookup.js'
-import { TopicAdmin } from './topic-admin.js'
-import { TransactionalProducer } from './transactional-producer.js'
+import { Operator } from '../../../support/cluster/operator.ts'
+import { Actors } from '../actors.ts'
+import type { ModelClient } from '../model-client.ts'
+import type { SimulatedWorkload, SimulationContext } from '../simulated-workload.ts'
+import { LONG_LIVED_TOPIC, TOPICS } from '../topics.ts'
+import { KeyedProducer } from './keyed-producer.ts'
+import { randomFetch } from './random-fetch.ts'
+import { randomLookup } from './random-lookup.ts'
+import { TopicAdmin } from './topic-admin.ts'
+import { TransactionalProducer } from './transactional-producer.ts'
 
 /** Writes and reads topics while they are reconfigured, compacted, reassigned, deleted and recreated. */
 export class ChurnWorkload implements SimulatedWorkload {
   readonly #actors: Actors
   readonly #operator: Operator
   #operating = Promise.resolve()
+  private readonly context: SimulationContext
 
-  constructor(private readonly context: SimulationContext) {
+  constructor(context: SimulationContext) {
+    this.context = context
     this.#actors = new Actors(context)
     const partitions = [{ topic: LONG_LIVED_TOPIC, partition: 0 }]
     const client = this.#actors.client('reassigner')

@@ -1,9 +1,9 @@
 import { isDeepStrictEqual } from 'node:util'
-import { buildBatch } from '../../../../src/protocol/records/index.js'
-import { ProduceRequest, ProduceResponse } from '../../../../src/protocol/schema/produce.js'
-import { assertInvariant } from '../../../support/broken-invariant.js'
-import { recordsIn } from '../model/batch.js'
-import type { ModelClient, Target } from '../model-client.js'
+import { buildBatch } from '../../../../src/protocol/records/index.ts'
+import { ProduceRequest, ProduceResponse } from '../../../../src/protocol/schema/produce.ts'
+import { assertInvariant } from '../../../support/broken-invariant.ts'
+import { recordsIn } from '../model/batch.ts'
+import type { ModelClient, Target } from '../model-client.ts'
 
 const HOT_KEYS = 4
 
@@ -16,8 +16,11 @@ export interface TransactionalWrite {
 /** Writes updates of a few hot keys, tombstones, and unique keys that compaction must retain. */
 export class KeyedProducer {
   #sent = 0
+  private readonly client: ModelClient
 
-  constructor(private readonly client: ModelClient) {}
+  constructor(client: ModelClient) {
+    this.client = client
+  }
 
   /** Sends one non-transactional batch, without retries. */
   async produce(topic: string, acks: 1 | -1): Promise<void> {

@@ -1,4 +1,4 @@
-import { ErrorCode } from '../../../../src/protocol/errors.js'
+import { ErrorCode } from '../../../../src/protocol/errors.ts'
 import {
   baseOffset,
   isControl,
@@ -6,13 +6,13 @@ import {
   nextOffset,
   producerId,
   recordsCount,
-} from '../../../../src/protocol/records/index.js'
-import { FetchRequest, FetchResponse } from '../../../../src/protocol/schema/fetch.js'
-import { assertInvariant } from '../../../support/broken-invariant.js'
-import { outcomeOf, splitBatches, type TransactionOutcome } from '../model/batch.js'
-import { checkRecords } from '../model/check-records.js'
-import type { ModelClient } from '../model-client.js'
-import { TOPICS } from '../topics.js'
+} from '../../../../src/protocol/records/index.ts'
+import { FetchRequest, FetchResponse } from '../../../../src/protocol/schema/fetch.ts'
+import { assertInvariant } from '../../../support/broken-invariant.ts'
+import { outcomeOf, splitBatches, type TransactionOutcome } from '../model/batch.ts'
+import { checkRecords } from '../model/check-records.ts'
+import type { ModelClient } from '../model-client.ts'
+import { TOPICS } from '../topics.ts'
 
 const READ_COMMITTED = 1
 

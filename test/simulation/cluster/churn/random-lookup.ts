@@ -1,12 +1,12 @@
-import { ErrorCode } from '../../../../src/protocol/errors.js'
-import { partitionLeaderEpoch } from '../../../../src/protocol/records/index.js'
+import { ErrorCode } from '../../../../src/protocol/errors.ts'
+import { partitionLeaderEpoch } from '../../../../src/protocol/records/index.ts'
 import {
   ListOffsetsRequest,
   ListOffsetsResponse,
-} from '../../../../src/protocol/schema/list-offsets.js'
-import { assertInvariant } from '../../../support/broken-invariant.js'
-import type { ModelClient } from '../model-client.js'
-import { LONG_LIVED_TOPIC } from '../topics.js'
+} from '../../../../src/protocol/schema/list-offsets.ts'
+import { assertInvariant } from '../../../support/broken-invariant.ts'
+import type { ModelClient } from '../model-client.ts'
+import { LONG_LIVED_TOPIC } from '../topics.ts'
 
 const LATEST = -1
 

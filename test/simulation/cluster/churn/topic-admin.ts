@@ -1,23 +1,23 @@
-import { ConfigResourceType } from '../../../../src/metadata/config/resource.js'
-import { ErrorCode } from '../../../../src/protocol/errors.js'
+import { ConfigResourceType } from '../../../../src/metadata/config/resource.ts'
+import { ErrorCode } from '../../../../src/protocol/errors.ts'
 import {
   CreateTopicsRequest,
   CreateTopicsResponse,
-} from '../../../../src/protocol/schema/create-topics.js'
+} from '../../../../src/protocol/schema/create-topics.ts'
 import {
   DeleteRecordsRequest,
   DeleteRecordsResponse,
-} from '../../../../src/protocol/schema/delete-records.js'
+} from '../../../../src/protocol/schema/delete-records.ts'
 import {
   DeleteTopicsRequest,
   DeleteTopicsResponse,
-} from '../../../../src/protocol/schema/delete-topics.js'
+} from '../../../../src/protocol/schema/delete-topics.ts'
 import {
   IncrementalAlterConfigsRequest,
   IncrementalAlterConfigsResponse,
-} from '../../../../src/protocol/schema/incremental-alter-configs.js'
-import type { ModelClient } from '../model-client.js'
-import { RECREATED_TOPIC, TOPICS } from '../topics.js'
+} from '../../../../src/protocol/schema/incremental-alter-configs.ts'
+import type { ModelClient } from '../model-client.ts'
+import { RECREATED_TOPIC, TOPICS } from '../topics.ts'
 
 const SET = 0
 const CONFIG_VALUES: Readonly<Record<string, readonly (string | number)[]>> = {
@@ -35,11 +35,14 @@ const CONFIG_VALUES: Readonly<Record<string, readonly (string | number)[]>> = {
 
 /** Creates, reconfigures and deletes topics, and deletes records. */
 export class TopicAdmin {
-  constructor(
-    private readonly client: ModelClient,
-    /** Leaves `flush.messages` at the broker's default. */
-    private readonly flushesEveryAppend: boolean,
-  ) {}
+  private readonly client: ModelClient
+  /** Leaves `flush.messages` at the broker's default. */
+  private readonly flushesEveryAppend: boolean
+
+  constructor(client: ModelClient, flushesEveryAppend: boolean) {
+    this.client = client
+    this.flushesEveryAppend = flushesEveryAppend
+  }
 
   async createTopic(name: string): Promise<void> {
     const { client } = this

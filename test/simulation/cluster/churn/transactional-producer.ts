@@ -1,21 +1,21 @@
-import { ErrorCode } from '../../../../src/protocol/errors.js'
-import { recordsCount } from '../../../../src/protocol/records/index.js'
+import { ErrorCode } from '../../../../src/protocol/errors.ts'
+import { recordsCount } from '../../../../src/protocol/records/index.ts'
 import {
   AddPartitionsToTxnRequest,
   AddPartitionsToTxnResponse,
-} from '../../../../src/protocol/schema/add-partitions-to-txn.js'
-import { EndTxnRequest, EndTxnResponse } from '../../../../src/protocol/schema/end-txn.js'
+} from '../../../../src/protocol/schema/add-partitions-to-txn.ts'
+import { EndTxnRequest, EndTxnResponse } from '../../../../src/protocol/schema/end-txn.ts'
 import {
   InitProducerIdRequest,
   InitProducerIdResponse,
-} from '../../../../src/protocol/schema/init-producer-id.js'
-import { assertInvariant } from '../../../support/broken-invariant.js'
-import { Coordinator, KeyType } from '../../../support/cluster/coordinator.js'
-import type { TransactionOutcome } from '../model/batch.js'
-import type { PartitionHistory } from '../model/partition-history.js'
-import type { ModelClient, Target } from '../model-client.js'
-import { LONG_LIVED_TOPIC, TOPICS } from '../topics.js'
-import { KeyedProducer } from './keyed-producer.js'
+} from '../../../../src/protocol/schema/init-producer-id.ts'
+import { assertInvariant } from '../../../support/broken-invariant.ts'
+import { Coordinator, KeyType } from '../../../support/cluster/coordinator.ts'
+import type { TransactionOutcome } from '../model/batch.ts'
+import type { PartitionHistory } from '../model/partition-history.ts'
+import type { ModelClient, Target } from '../model-client.ts'
+import { LONG_LIVED_TOPIC, TOPICS } from '../topics.ts'
+import { KeyedProducer } from './keyed-producer.ts'
 
 const TRANSACTION_TIMEOUT_MS = 5_000
 /** The errors for a transaction that has timed out, or from a deposed coordinator. */
@@ -50,11 +50,10 @@ export class TransactionalProducer {
   readonly #coordinator: Coordinator
   readonly #versions: typeof VERSIONS_OF_TV1 | undefined
   #identity: Identity | undefined
+  private readonly client: ModelClient
 
-  constructor(
-    private readonly client: ModelClient,
-    transactionVersion: 1 | 2,
-  ) {
+  constructor(client: ModelClient, transactionVersion: 1 | 2) {
+    this.client = client
     this.#versions = transactionVersion === 1 ? VERSIONS_OF_TV1 : undefined
     this.#producer = new KeyedProducer(client)
     this.#coordinator = new Coordinator(client, KeyType.TRANSACTION, client.name)

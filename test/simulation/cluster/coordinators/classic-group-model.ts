@@ -1,18 +1,18 @@
-import { OFFSETS_TOPIC } from '../../../../src/coordinator/group/offsets-topic.js'
-import { ErrorCode } from '../../../../src/protocol/errors.js'
-import { groupRecords } from '../../../../src/protocol/record-types.js'
+import { OFFSETS_TOPIC } from '../../../../src/coordinator/group/offsets-topic.ts'
+import { ErrorCode } from '../../../../src/protocol/errors.ts'
+import { groupRecords } from '../../../../src/protocol/record-types.ts'
 import {
   GroupMetadataKey,
   type GroupMetadataValue,
   OffsetCommitKey,
   type OffsetCommitValue,
-} from '../../../../src/protocol/schema/group-records.js'
-import { SyncGroupRequest, SyncGroupResponse } from '../../../../src/protocol/schema/sync-group.js'
-import { assertInvariant } from '../../../support/broken-invariant.js'
-import { committerOf } from '../../../support/cluster/group-member.js'
-import { getOrCreate } from '../model/get-or-create.js'
-import type { SimulationContext } from '../simulated-workload.js'
-import { decodeBatch, type StoredRecord } from './records.js'
+} from '../../../../src/protocol/schema/group-records.ts'
+import { SyncGroupRequest, SyncGroupResponse } from '../../../../src/protocol/schema/sync-group.ts'
+import { assertInvariant } from '../../../support/broken-invariant.ts'
+import { committerOf } from '../../../support/cluster/group-member.ts'
+import { getOrCreate } from '../model/get-or-create.ts'
+import type { SimulationContext } from '../simulated-workload.ts'
+import { decodeBatch, type StoredRecord } from './records.ts'
 
 /** Checks the generations of classic groups against `__consumer_offsets`. */
 export class ClassicGroupModel {

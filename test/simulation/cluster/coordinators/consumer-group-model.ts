@@ -1,34 +1,34 @@
-import { OFFSETS_TOPIC } from '../../../../src/coordinator/group/offsets-topic.js'
-import type { Peer } from '../../../../src/network/handler.js'
-import { ErrorCode } from '../../../../src/protocol/errors.js'
-import { groupRecords } from '../../../../src/protocol/record-types.js'
-import { baseOffset } from '../../../../src/protocol/records/index.js'
+import { OFFSETS_TOPIC } from '../../../../src/coordinator/group/offsets-topic.ts'
+import type { Peer } from '../../../../src/network/handler.ts'
+import { ErrorCode } from '../../../../src/protocol/errors.ts'
+import { groupRecords } from '../../../../src/protocol/record-types.ts'
+import { baseOffset } from '../../../../src/protocol/records/index.ts'
 import {
   ConsumerGroupHeartbeatRequest,
   ConsumerGroupHeartbeatResponse,
-} from '../../../../src/protocol/schema/consumer-group-heartbeat.js'
+} from '../../../../src/protocol/schema/consumer-group-heartbeat.ts'
 import {
   ConsumerGroupCurrentMemberAssignmentKey,
   type ConsumerGroupCurrentMemberAssignmentValue,
   ConsumerGroupMemberMetadataKey,
   ConsumerGroupMetadataKey,
   type ConsumerGroupMetadataValue,
-} from '../../../../src/protocol/schema/consumer-group-records.js'
+} from '../../../../src/protocol/schema/consumer-group-records.ts'
 import {
   OffsetCommitKey,
   type OffsetCommitValue,
-} from '../../../../src/protocol/schema/group-records.js'
+} from '../../../../src/protocol/schema/group-records.ts'
 import {
   OffsetCommitRequest,
   OffsetCommitResponse,
-} from '../../../../src/protocol/schema/offset-commit.js'
-import { assertInvariant } from '../../../support/broken-invariant.js'
-import { committerOf } from '../../../support/cluster/group-member.js'
-import { mayHaveElapsed } from '../cluster.js'
-import { getOrCreate } from '../model/get-or-create.js'
-import { FAST_SETTINGS, SESSION_TIMEOUT_MS } from '../scenario.js'
-import type { SimulationContext } from '../simulated-workload.js'
-import { decodeBatch, groupLog, type StoredRecord } from './records.js'
+} from '../../../../src/protocol/schema/offset-commit.ts'
+import { assertInvariant } from '../../../support/broken-invariant.ts'
+import { committerOf } from '../../../support/cluster/group-member.ts'
+import { mayHaveElapsed } from '../cluster.ts'
+import { getOrCreate } from '../model/get-or-create.ts'
+import { FAST_SETTINGS, SESSION_TIMEOUT_MS } from '../scenario.ts'
+import type { SimulationContext } from '../simulated-workload.ts'
+import { decodeBatch, groupLog, type StoredRecord } from './records.ts'
 
 /** The committed assignment of a member. Each group consumes one topic. */
 interface Assignment {
@@ -65,8 +65,10 @@ export class ConsumerGroupModel {
   readonly #peers = new Map<string, Peer>()
   /** All committed assignments, by member id. */
   readonly #assignments = new Map<string, ConsumerGroupCurrentMemberAssignmentValue[]>()
+  private readonly context: SimulationContext
 
-  constructor(private readonly context: SimulationContext) {
+  constructor(context: SimulationContext) {
+    this.context = context
     const { observer, cluster } = context
     observer.onCommitted.push((batch, { topic }) => {
       if (topic !== OFFSETS_TOPIC) return

@@ -1,23 +1,23 @@
-import { OFFSETS_TOPIC } from '../../../../src/coordinator/group/offsets-topic.js'
-import { ErrorCode } from '../../../../src/protocol/errors.js'
-import { groupRecords } from '../../../../src/protocol/record-types.js'
+import { OFFSETS_TOPIC } from '../../../../src/coordinator/group/offsets-topic.ts'
+import { ErrorCode } from '../../../../src/protocol/errors.ts'
+import { groupRecords } from '../../../../src/protocol/record-types.ts'
 import {
   OffsetCommitKey,
   type OffsetCommitValue,
-} from '../../../../src/protocol/schema/group-records.js'
+} from '../../../../src/protocol/schema/group-records.ts'
 import {
   OffsetCommitRequest,
   OffsetCommitResponse,
-} from '../../../../src/protocol/schema/offset-commit.js'
+} from '../../../../src/protocol/schema/offset-commit.ts'
 import {
   OffsetFetchRequest,
   OffsetFetchResponse,
-} from '../../../../src/protocol/schema/offset-fetch.js'
-import { assertInvariant } from '../../../support/broken-invariant.js'
-import { getOrCreate } from '../model/get-or-create.js'
-import type { PartitionHistory, Transaction } from '../model/partition-history.js'
-import type { SimulationContext } from '../simulated-workload.js'
-import { decodeBatch, groupLog } from './records.js'
+} from '../../../../src/protocol/schema/offset-fetch.ts'
+import { assertInvariant } from '../../../support/broken-invariant.ts'
+import { getOrCreate } from '../model/get-or-create.ts'
+import type { PartitionHistory, Transaction } from '../model/partition-history.ts'
+import type { SimulationContext } from '../simulated-workload.ts'
+import { decodeBatch, groupLog } from './records.ts'
 
 /** An offset commit record below the high watermark of `__consumer_offsets`. */
 interface Commit {

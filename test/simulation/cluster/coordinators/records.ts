@@ -1,14 +1,14 @@
-import type { BrokerServices } from '../../../../src/broker/services.js'
-import { OFFSETS_TOPIC } from '../../../../src/coordinator/group/offsets-topic.js'
-import { partitionForKey } from '../../../../src/coordinator/partition-for-key.js'
+import type { BrokerServices } from '../../../../src/broker/services.ts'
+import { OFFSETS_TOPIC } from '../../../../src/coordinator/group/offsets-topic.ts'
+import { partitionForKey } from '../../../../src/coordinator/partition-for-key.ts'
 import {
   type CoordinatorRecord,
   type CoordinatorRecordTypes,
   decodeCoordinatorRecord,
-} from '../../../../src/coordinator/runtime/record.js'
-import { isControl } from '../../../../src/protocol/records/index.js'
-import type { Log } from '../../../../src/storage/log/log.js'
-import { recordsIn } from '../model/batch.js'
+} from '../../../../src/coordinator/runtime/record.ts'
+import { isControl } from '../../../../src/protocol/records/index.ts'
+import type { Log } from '../../../../src/storage/log/log.ts'
+import { recordsIn } from '../model/batch.ts'
 
 export interface StoredRecord extends CoordinatorRecord {
   readonly offset: number

@@ -1,29 +1,29 @@
-import { TRANSACTION_STATE_TOPIC } from '../../../../src/coordinator/transaction/transaction-config.js'
-import { TransactionState } from '../../../../src/coordinator/transaction/transaction-state.js'
-import { ErrorCode } from '../../../../src/protocol/errors.js'
-import { transactionRecords } from '../../../../src/protocol/record-types.js'
+import { TRANSACTION_STATE_TOPIC } from '../../../../src/coordinator/transaction/transaction-config.ts'
+import { TransactionState } from '../../../../src/coordinator/transaction/transaction-state.ts'
+import { ErrorCode } from '../../../../src/protocol/errors.ts'
+import { transactionRecords } from '../../../../src/protocol/record-types.ts'
 import {
   isControl,
   isTransactional,
   producerEpoch,
   producerId,
-} from '../../../../src/protocol/records/index.js'
-import { EndTxnRequest, EndTxnResponse } from '../../../../src/protocol/schema/end-txn.js'
+} from '../../../../src/protocol/records/index.ts'
+import { EndTxnRequest, EndTxnResponse } from '../../../../src/protocol/schema/end-txn.ts'
 import {
   InitProducerIdRequest,
   InitProducerIdResponse,
-} from '../../../../src/protocol/schema/init-producer-id.js'
+} from '../../../../src/protocol/schema/init-producer-id.ts'
 import type {
   TransactionLogKey,
   TransactionLogValue,
-} from '../../../../src/protocol/schema/transaction-records.js'
-import { assertInvariant } from '../../../support/broken-invariant.js'
-import { describeBatch, outcomeOf, type TransactionOutcome } from '../model/batch.js'
-import { getOrCreate } from '../model/get-or-create.js'
-import type { PartitionHistory } from '../model/partition-history.js'
-import type { SimulationContext } from '../simulated-workload.js'
-import { RECREATED_TOPIC } from '../topics.js'
-import { decodeBatch } from './records.js'
+} from '../../../../src/protocol/schema/transaction-records.ts'
+import { assertInvariant } from '../../../support/broken-invariant.ts'
+import { describeBatch, outcomeOf, type TransactionOutcome } from '../model/batch.ts'
+import { getOrCreate } from '../model/get-or-create.ts'
+import type { PartitionHistory } from '../model/partition-history.ts'
+import type { SimulationContext } from '../simulated-workload.ts'
+import { RECREATED_TOPIC } from '../topics.ts'
+import { decodeBatch } from './records.ts'
 
 const { EMPTY, ONGOING, PREPARE_COMMIT, PREPARE_ABORT, COMPLETE_COMMIT, COMPLETE_ABORT } =
   TransactionState

@@ -1,27 +1,28 @@
-import type { BrokerServices } from '../../../../src/broker/services.js'
-import { ConfigResourceType } from '../../../../src/metadata/config/resource.js'
-import { ErrorCode } from '../../../../src/protocol/errors.js'
+import type { BrokerServices } from '../../../../src/broker/services.ts'
+import { ConfigResourceType } from '../../../../src/metadata/config/resource.ts'
+import { ErrorCode } from '../../../../src/protocol/errors.ts'
 import {
   AlterReplicaLogDirsRequest,
   AlterReplicaLogDirsResponse,
-} from '../../../../src/protocol/schema/alter-replica-log-dirs.js'
-import type { Client } from '../../../support/cluster/client.js'
-import { Actors } from '../actors.js'
-import type { CrashBudget } from '../crash-budget.js'
-import { DATA_DIRECTORY, LOG_DIRECTORIES, type Machine } from '../machine.js'
-import type { ModelClient } from '../model-client.js'
-import type { SimulationContext } from '../simulated-workload.js'
+} from '../../../../src/protocol/schema/alter-replica-log-dirs.ts'
+import type { Client } from '../../../support/cluster/client.ts'
+import { Actors } from '../actors.ts'
+import type { CrashBudget } from '../crash-budget.ts'
+import { DATA_DIRECTORY, LOG_DIRECTORIES, type Machine } from '../machine.ts'
+import type { ModelClient } from '../model-client.ts'
+import type { SimulationContext } from '../simulated-workload.ts'
 
 /** Moves replicas between log directories, and breaks, repairs and replaces those directories. */
 export class DiskWorkload {
   readonly #actors: Actors
   /** The broker with the latest move, which is the preferred target of a failure. */
   #moving: Machine | undefined
+  private readonly context: SimulationContext
+  private readonly budget: CrashBudget
 
-  constructor(
-    private readonly context: SimulationContext,
-    private readonly budget: CrashBudget,
-  ) {
+  constructor(context: SimulationContext, budget: CrashBudget) {
+    this.context = context
+    this.budget = budget
     this.#actors = new Actors(context)
   }
 

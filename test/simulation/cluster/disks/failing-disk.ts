@@ -1,5 +1,5 @@
-import type { Disk } from '../../../../src/env/disk/disk.js'
-import { type DiskCallback, DiskError, type DiskFile } from '../../../../src/env/disk/disk.js'
+import type { Disk } from '../../../../src/env/disk/disk.ts'
+import { type DiskCallback, DiskError, type DiskFile } from '../../../../src/env/disk/disk.ts'
 
 export const INJECTED_ERROR = 'injected I/O error'
 

@@ -1,20 +1,20 @@
 import {
   OffsetCommitRequest,
   OffsetCommitResponse,
-} from '../../../../src/protocol/schema/offset-commit.js'
-import { ClassicMember } from '../../../support/cluster/classic-member.js'
-import type { Client } from '../../../support/cluster/client.js'
-import { ConsumerMember } from '../../../support/cluster/consumer-member.js'
+} from '../../../../src/protocol/schema/offset-commit.ts'
+import { ClassicMember } from '../../../support/cluster/classic-member.ts'
+import type { Client } from '../../../support/cluster/client.ts'
+import { ConsumerMember } from '../../../support/cluster/consumer-member.ts'
 import {
   commitMetadata,
   type GroupMember,
   MEMBER_FENCED,
   type Membership,
-} from '../../../support/cluster/group-member.js'
-import { Actors } from '../actors.js'
-import type { ModelClient } from '../model-client.js'
-import type { SimulatedWorkload, SimulationContext } from '../simulated-workload.js'
-import { offsetFetcher } from './offset-fetcher.js'
+} from '../../../support/cluster/group-member.ts'
+import { Actors } from '../actors.ts'
+import type { ModelClient } from '../model-client.ts'
+import type { SimulatedWorkload, SimulationContext } from '../simulated-workload.ts'
+import { offsetFetcher } from './offset-fetcher.ts'
 
 const GROUP = 'viewers'
 const TOPIC = 'views'
@@ -36,8 +36,10 @@ export class GroupWorkload implements SimulatedWorkload {
   #topicId = ''
   #lastOffset = 0n
   #isFinishing = false
+  private readonly context: SimulationContext
 
-  constructor(private readonly context: SimulationContext) {
+  constructor(context: SimulationContext) {
+    this.context = context
     this.#actors = new Actors(context)
   }
 

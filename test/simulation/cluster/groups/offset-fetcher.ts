@@ -1,9 +1,9 @@
 import {
   OffsetFetchRequest,
   OffsetFetchResponse,
-} from '../../../../src/protocol/schema/offset-fetch.js'
-import type { Client } from '../../../support/cluster/client.js'
-import { Coordinator, KeyType } from '../../../support/cluster/coordinator.js'
+} from '../../../../src/protocol/schema/offset-fetch.ts'
+import type { Client } from '../../../support/cluster/client.ts'
+import { Coordinator, KeyType } from '../../../support/cluster/coordinator.ts'
 
 /** Returns an action that fetches all offsets of a group. `OffsetModel` checks the response. */
 export function offsetFetcher(client: Client, groupId: string): () => Promise<unknown> {

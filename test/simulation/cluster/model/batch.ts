@@ -9,9 +9,9 @@ import {
   nextOffset,
   partitionLeaderEpoch,
   recordsOf,
-} from '../../../../src/protocol/records/index.js'
-import type { PartitionLog } from '../../../../src/storage/log/partition-log.js'
-import { withoutFaults } from '../disks/failing-disk.js'
+} from '../../../../src/protocol/records/index.ts'
+import type { PartitionLog } from '../../../../src/storage/log/partition-log.ts'
+import { withoutFaults } from '../disks/failing-disk.ts'
 
 export type TransactionOutcome = 'committed' | 'aborted'
 

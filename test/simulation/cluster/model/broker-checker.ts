@@ -1,12 +1,12 @@
-import type { LogManager } from '../../../../src/storage/directories/log-manager.js'
-import type { Log } from '../../../../src/storage/log/log.js'
-import type { PartitionLog } from '../../../../src/storage/log/partition-log.js'
-import { assertInvariant } from '../../../support/broken-invariant.js'
-import type { Machine, NodeProcess } from '../machine.js'
-import { UNCLEAN_TOPIC } from '../topics.js'
-import type { Histories } from './histories.js'
-import type { PartitionHistory } from './partition-history.js'
-import { ReplicaChecker, type ReplicaContext } from './replica-checker.js'
+import type { LogManager } from '../../../../src/storage/directories/log-manager.ts'
+import type { Log } from '../../../../src/storage/log/log.ts'
+import type { PartitionLog } from '../../../../src/storage/log/partition-log.ts'
+import { assertInvariant } from '../../../support/broken-invariant.ts'
+import type { Machine, NodeProcess } from '../machine.ts'
+import { UNCLEAN_TOPIC } from '../topics.ts'
+import type { Histories } from './histories.ts'
+import type { PartitionHistory } from './partition-history.ts'
+import { ReplicaChecker, type ReplicaContext } from './replica-checker.ts'
 
 interface Survivor {
   committedEnd: number
@@ -26,12 +26,15 @@ export class BrokerChecker {
   readonly #destinations = new WeakMap<Log, string>()
   /** The replicas that are on disk and have not been loaded again yet. */
   readonly #survivors = new Map<PartitionHistory, Survivor>()
+  private readonly machine: Machine
+  private readonly histories: Histories
+  private readonly context: Omit<ReplicaContext, 'clock'>
 
-  constructor(
-    private readonly machine: Machine,
-    private readonly histories: Histories,
-    private readonly context: Omit<ReplicaContext, 'clock'>,
-  ) {}
+  constructor(machine: Machine, histories: Histories, context: Omit<ReplicaContext, 'clock'>) {
+    this.machine = machine
+    this.histories = histories
+    this.context = context
+  }
 
   /** Checks the changes since the last event. */
   check(): void {

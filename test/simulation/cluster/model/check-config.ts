@@ -1,7 +1,7 @@
-import { ConfigResourceType } from '../../../../src/metadata/config/resource.js'
-import type { MetadataImage } from '../../../../src/metadata/image.js'
-import type { Log } from '../../../../src/storage/log/log.js'
-import { assertInvariant } from '../../../support/broken-invariant.js'
+import { ConfigResourceType } from '../../../../src/metadata/config/resource.ts'
+import type { MetadataImage } from '../../../../src/metadata/image.ts'
+import type { Log } from '../../../../src/storage/log/log.ts'
+import { assertInvariant } from '../../../support/broken-invariant.ts'
 
 /** Checks that a log uses the topic config in its broker's metadata. The other checks rely on `log.config`. */
 export function checkConfig({ topic, config }: Log, image: MetadataImage, nodeId: number): void {

@@ -1,8 +1,8 @@
-import { baseOffset, isControl, producerId } from '../../../../src/protocol/records/index.js'
-import type { PartitionLog } from '../../../../src/storage/log/partition-log.js'
-import { assertInvariant } from '../../../support/broken-invariant.js'
-import { outcomeOf, readBatches } from './batch.js'
-import type { PartitionHistory } from './partition-history.js'
+import { baseOffset, isControl, producerId } from '../../../../src/protocol/records/index.ts'
+import type { PartitionLog } from '../../../../src/storage/log/partition-log.ts'
+import { assertInvariant } from '../../../support/broken-invariant.ts'
+import { outcomeOf, readBatches } from './batch.ts'
+import type { PartitionHistory } from './partition-history.ts'
 
 /**
  * Checks that the last stable offset is the start of the first transaction without a marker below the

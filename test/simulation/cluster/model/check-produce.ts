@@ -1,7 +1,7 @@
-import { ErrorCode } from '../../../../src/protocol/errors.js'
-import { ProduceRequest, ProduceResponse } from '../../../../src/protocol/schema/produce.js'
-import { assertInvariant } from '../../../support/broken-invariant.js'
-import type { SimulationContext } from '../simulated-workload.js'
+import { ErrorCode } from '../../../../src/protocol/errors.ts'
+import { ProduceRequest, ProduceResponse } from '../../../../src/protocol/schema/produce.ts'
+import { assertInvariant } from '../../../support/broken-invariant.ts'
+import type { SimulationContext } from '../simulated-workload.ts'
 
 /** Checks that a batch is committed in the event in which a broker acknowledges it with `acks=all`. */
 export function checkProduceResponses({ observer, histories }: SimulationContext): void {

@@ -8,10 +8,10 @@ import {
   partitionLeaderEpoch,
   producerEpoch,
   producerId,
-} from '../../../../src/protocol/records/index.js'
-import { assertInvariant } from '../../../support/broken-invariant.js'
-import { describeBatch, recordsIn } from './batch.js'
-import type { PartitionHistory } from './partition-history.js'
+} from '../../../../src/protocol/records/index.ts'
+import { assertInvariant } from '../../../support/broken-invariant.ts'
+import { describeBatch, recordsIn } from './batch.ts'
+import type { PartitionHistory } from './partition-history.ts'
 
 /** The header fields that compaction preserves. */
 const STABLE_FIELDS = [

@@ -1,7 +1,7 @@
-import { baseOffset } from '../../../../src/protocol/records/index.js'
-import type { Log } from '../../../../src/storage/log/log.js'
-import { assertInvariant } from '../../../support/broken-invariant.js'
-import type { PartitionHistory } from './partition-history.js'
+import { baseOffset } from '../../../../src/protocol/records/index.ts'
+import type { Log } from '../../../../src/storage/log/log.ts'
+import { assertInvariant } from '../../../support/broken-invariant.ts'
+import type { PartitionHistory } from './partition-history.ts'
 
 /**
  * Checks a log start offset that has just passed `history.deletableEnd`. Each deleted record must be

@@ -4,9 +4,9 @@ import {
   isTransactional,
   type LogRecord,
   producerId,
-} from '../../../../src/protocol/records/index.js'
-import { assertInvariant } from '../../../support/broken-invariant.js'
-import { describeBatch, outcomeOf, recordsIn, type TransactionOutcome } from './batch.js'
+} from '../../../../src/protocol/records/index.ts'
+import { assertInvariant } from '../../../support/broken-invariant.ts'
+import { describeBatch, outcomeOf, recordsIn, type TransactionOutcome } from './batch.ts'
 
 /** The part of a transaction that is in one partition. */
 export interface Transaction {
@@ -40,14 +40,23 @@ export class PartitionHistory {
   readonly #transactions: Transaction[] = []
   readonly #openByProducer = new Map<number, Transaction>()
   readonly #latestByKey = new Map<string, Entry>()
+  readonly topic: string
+  readonly name: string
+  /** The offsets sent in DeleteRecords requests. */
+  readonly requestedStarts: Set<number>
+  private readonly onCommitted: (batch: Buffer, history: PartitionHistory) => void
 
   constructor(
-    readonly topic: string,
-    readonly name: string,
-    /** The offsets sent in DeleteRecords requests. */
-    readonly requestedStarts: Set<number>,
-    private readonly onCommitted: (batch: Buffer, history: PartitionHistory) => void,
-  ) {}
+    topic: string,
+    name: string,
+    requestedStarts: Set<number>,
+    onCommitted: (batch: Buffer, history: PartitionHistory) => void,
+  ) {
+    this.topic = topic
+    this.name = name
+    this.requestedStarts = requestedStarts
+    this.onCommitted = onCommitted
+  }
 
   get endOffset(): number {
     return this.entries.length

@@ -1,18 +1,18 @@
-import type { Clock } from '../../../../src/env/time/clock.js'
+import type { Clock } from '../../../../src/env/time/clock.ts'
 import {
   lastOffset,
   nextOffset,
   partitionLeaderEpoch,
-} from '../../../../src/protocol/records/index.js'
-import type { PartitionLog } from '../../../../src/storage/log/partition-log.js'
-import { assertInvariant } from '../../../support/broken-invariant.js'
-import type { Counters } from '../counters.js'
-import type { BatchListener } from '../observer.js'
-import { describeBatch, readBatches, recordsIn } from './batch.js'
-import { checkLastStableOffset } from './check-last-stable-offset.js'
-import { checkRecords } from './check-records.js'
-import { checkRetention } from './check-retention.js'
-import type { PartitionHistory } from './partition-history.js'
+} from '../../../../src/protocol/records/index.ts'
+import type { PartitionLog } from '../../../../src/storage/log/partition-log.ts'
+import { assertInvariant } from '../../../support/broken-invariant.ts'
+import type { Counters } from '../counters.ts'
+import type { BatchListener } from '../observer.ts'
+import { describeBatch, readBatches, recordsIn } from './batch.ts'
+import { checkLastStableOffset } from './check-last-stable-offset.ts'
+import { checkRecords } from './check-records.ts'
+import { checkRetention } from './check-retention.ts'
+import type { PartitionHistory } from './partition-history.ts'
 
 export interface ReplicaContext {
   /** The broker's clock. */
@@ -33,15 +33,23 @@ export class ReplicaChecker {
   /** The log end offset at the last load or truncation. */
   #rebuiltAt = 0
   #previous: LogState | undefined
+  readonly log: PartitionLog
+  readonly history: PartitionHistory
+  private readonly name: string
+  private readonly context: ReplicaContext
 
   /** @param survivingEnd the committed offset that the previous process left on this disk */
   constructor(
-    readonly log: PartitionLog,
-    readonly history: PartitionHistory,
-    private readonly name: string,
-    private readonly context: ReplicaContext,
+    log: PartitionLog,
+    history: PartitionHistory,
+    name: string,
+    context: ReplicaContext,
     survivingEnd: number,
   ) {
+    this.log = log
+    this.history = history
+    this.name = name
+    this.context = context
     this.committedEnd = survivingEnd
   }
 

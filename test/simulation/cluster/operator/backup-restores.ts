@@ -1,15 +1,15 @@
-import { ZERO_UUID } from '../../../../src/protocol/codec/index.js'
+import { ZERO_UUID } from '../../../../src/protocol/codec/index.ts'
 import {
   DeleteTopicsRequest,
   DeleteTopicsResponse,
-} from '../../../../src/protocol/schema/delete-topics.js'
-import { assertInvariant } from '../../../support/broken-invariant.js'
-import { Client } from '../../../support/cluster/client.js'
-import { Operator } from '../../../support/cluster/operator.js'
-import type { SimulatedCluster } from '../cluster.js'
-import { DATA_DIRECTORY, type Machine } from '../machine.js'
-import type { Ledger } from './ledger.js'
-import { backUp, pathOfLog, readLog, recordsIn } from './replica-files.js'
+} from '../../../../src/protocol/schema/delete-topics.ts'
+import { assertInvariant } from '../../../support/broken-invariant.ts'
+import { Client } from '../../../support/cluster/client.ts'
+import { Operator } from '../../../support/cluster/operator.ts'
+import type { SimulatedCluster } from '../cluster.ts'
+import { DATA_DIRECTORY, type Machine } from '../machine.ts'
+import type { Ledger } from './ledger.ts'
+import { backUp, pathOfLog, readLog, recordsIn } from './replica-files.ts'
 
 const METADATA_LOG = `${DATA_DIRECTORY}/__cluster_metadata-0`
 /** Time in ms in which started brokers elect their leaders, truncate and catch up. */
@@ -19,11 +19,12 @@ const SETTLE_MS = 6_000
 export class BackupRestores {
   readonly #client: Client
   readonly #brokers: readonly Machine[]
+  private readonly cluster: SimulatedCluster
+  private readonly ledgers: readonly Ledger[]
 
-  constructor(
-    private readonly cluster: SimulatedCluster,
-    private readonly ledgers: readonly Ledger[],
-  ) {
+  constructor(cluster: SimulatedCluster, ledgers: readonly Ledger[]) {
+    this.cluster = cluster
+    this.ledgers = ledgers
     this.#client = new Client(cluster, 'restorer')
     this.#brokers = cluster.machines.filter(({ hasBroker }) => hasBroker)
   }

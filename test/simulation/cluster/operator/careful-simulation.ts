@@ -1,21 +1,21 @@
-import { ZERO_UUID } from '../../../../src/protocol/codec/index.js'
-import { ErrorCode } from '../../../../src/protocol/errors.js'
+import { ZERO_UUID } from '../../../../src/protocol/codec/index.ts'
+import { ErrorCode } from '../../../../src/protocol/errors.ts'
 import {
   DeleteRecordsRequest,
   DeleteRecordsResponse,
-} from '../../../../src/protocol/schema/delete-records.js'
+} from '../../../../src/protocol/schema/delete-records.ts'
 import {
   DeleteTopicsRequest,
   DeleteTopicsResponse,
-} from '../../../../src/protocol/schema/delete-topics.js'
-import { assertInvariant } from '../../../support/broken-invariant.js'
-import { Client } from '../../../support/cluster/client.js'
-import { Operator } from '../../../support/cluster/operator.js'
-import { SimulatedCluster } from '../cluster.js'
-import type { Machine } from '../machine.js'
-import { scenarioOf } from '../scenario.js'
-import { Ledger } from './ledger.js'
-import { pathOfLog, readLog, recordsIn } from './replica-files.js'
+} from '../../../../src/protocol/schema/delete-topics.ts'
+import { assertInvariant } from '../../../support/broken-invariant.ts'
+import { Client } from '../../../support/cluster/client.ts'
+import { Operator } from '../../../support/cluster/operator.ts'
+import { SimulatedCluster } from '../cluster.ts'
+import type { Machine } from '../machine.ts'
+import { scenarioOf } from '../scenario.ts'
+import { Ledger } from './ledger.ts'
+import { pathOfLog, readLog, recordsIn } from './replica-files.ts'
 
 /** Seeds from this one run a {@link CarefulSimulation}. */
 export const FIRST_CAREFUL_SEED = 4_000_000

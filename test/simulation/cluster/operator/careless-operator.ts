@@ -1,12 +1,12 @@
 import {
   ElectLeadersRequest,
   ElectLeadersResponse,
-} from '../../../../src/protocol/schema/elect-leaders.js'
-import { assertInvariant } from '../../../support/broken-invariant.js'
-import { Client } from '../../../support/cluster/client.js'
-import type { SimulatedCluster } from '../cluster.js'
-import { DATA_DIRECTORY, type Machine } from '../machine.js'
-import { describeFiles, type LogCopy, pathOfLog, readLog, replaceLog } from './replica-files.js'
+} from '../../../../src/protocol/schema/elect-leaders.ts'
+import { assertInvariant } from '../../../support/broken-invariant.ts'
+import { Client } from '../../../support/cluster/client.ts'
+import type { SimulatedCluster } from '../cluster.ts'
+import { DATA_DIRECTORY, type Machine } from '../machine.ts'
+import { describeFiles, type LogCopy, pathOfLog, readLog, replaceLog } from './replica-files.ts'
 
 const UNCLEAN = 1
 const QUORUM_ELECTION_MS = 4_000
@@ -31,11 +31,12 @@ export class CarelessOperator {
   readonly #client: Client
   readonly #backups = new Map<string, LogCopy>()
   readonly #filesAtStart = new Map<Machine, string>()
+  private readonly cluster: SimulatedCluster
+  private readonly partitions: readonly string[]
 
-  constructor(
-    private readonly cluster: SimulatedCluster,
-    private readonly partitions: readonly string[],
-  ) {
+  constructor(cluster: SimulatedCluster, partitions: readonly string[]) {
+    this.cluster = cluster
+    this.partitions = partitions
     this.#client = new Client(cluster, 'operator')
   }
 

@@ -1,9 +1,9 @@
-import { ErrorCode } from '../../../../src/protocol/errors.js'
-import { buildBatch } from '../../../../src/protocol/records/index.js'
-import { FetchRequest, FetchResponse } from '../../../../src/protocol/schema/fetch.js'
-import { ProduceRequest, ProduceResponse } from '../../../../src/protocol/schema/produce.js'
-import type { Client } from '../../../support/cluster/client.js'
-import { recordsOfBatches } from './replica-files.js'
+import { ErrorCode } from '../../../../src/protocol/errors.ts'
+import { buildBatch } from '../../../../src/protocol/records/index.ts'
+import { FetchRequest, FetchResponse } from '../../../../src/protocol/schema/fetch.ts'
+import { ProduceRequest, ProduceResponse } from '../../../../src/protocol/schema/produce.ts'
+import type { Client } from '../../../support/cluster/client.ts'
+import { recordsOfBatches } from './replica-files.ts'
 
 /** The client of a topic with one partition. It produces with `acks=all`, and records the acknowledgements. */
 export class Ledger {
@@ -11,13 +11,15 @@ export class Ledger {
   readonly acknowledged = new Set<string>()
   readonly partitionName: string
   #sent = 0
+  private readonly client: Client
+  readonly topic: string
+  /** Whether each record has a key. The keys are unique, so compaction removes no record. */
+  private readonly hasKeys
 
-  constructor(
-    private readonly client: Client,
-    readonly topic: string,
-    /** Whether each record has a key. The keys are unique, so compaction removes no record. */
-    private readonly hasKeys = false,
-  ) {
+  constructor(client: Client, topic: string, hasKeys = false) {
+    this.client = client
+    this.topic = topic
+    this.hasKeys = hasKeys
     this.partitionName = `${topic}-0`
   }
 

@@ -1,12 +1,12 @@
-import { assertInvariant } from '../../../support/broken-invariant.js'
-import { Client } from '../../../support/cluster/client.js'
-import { SimulatedCluster } from '../cluster.js'
-import type { Machine } from '../machine.js'
-import { scenarioOf } from '../scenario.js'
-import { BackupRestores } from './backup-restores.js'
-import { CarelessOperator } from './careless-operator.js'
-import { Ledger } from './ledger.js'
-import { pathOfLog, readLog, recordsIn } from './replica-files.js'
+import { assertInvariant } from '../../../support/broken-invariant.ts'
+import { Client } from '../../../support/cluster/client.ts'
+import { SimulatedCluster } from '../cluster.ts'
+import type { Machine } from '../machine.ts'
+import { scenarioOf } from '../scenario.ts'
+import { BackupRestores } from './backup-restores.ts'
+import { CarelessOperator } from './careless-operator.ts'
+import { Ledger } from './ledger.ts'
+import { pathOfLog, readLog, recordsIn } from './replica-files.ts'
 
 /** Seeds from this one run an {@link OperatorSimulation}. */
 export const FIRST_OPERATOR_SEED = 3_000_000

@@ -1,6 +1,6 @@
-import type { Disk } from '../../../../src/env/disk/disk.js'
-import { batchesOf, recordsOf } from '../../../../src/protocol/records/index.js'
-import type { Machine } from '../machine.js'
+import type { Disk } from '../../../../src/env/disk/disk.ts'
+import { batchesOf, recordsOf } from '../../../../src/protocol/records/index.ts'
+import type { Machine } from '../machine.ts'
 
 /** The files of a partition's directory, by name. */
 export type LogCopy = ReadonlyMap<string, Buffer>

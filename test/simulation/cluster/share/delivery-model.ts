@@ -1,23 +1,23 @@
-import type { BrokerServices } from '../../../../src/broker/services.js'
-import { AcknowledgeType } from '../../../../src/broker/share/in-flight-records.js'
-import { RecordState } from '../../../../src/broker/share/run-list.js'
-import { ErrorCode } from '../../../../src/protocol/errors.js'
+import type { BrokerServices } from '../../../../src/broker/services.ts'
+import { AcknowledgeType } from '../../../../src/broker/share/in-flight-records.ts'
+import { RecordState } from '../../../../src/broker/share/run-list.ts'
+import { ErrorCode } from '../../../../src/protocol/errors.ts'
 import {
   ShareAcknowledgeRequest,
   ShareAcknowledgeResponse,
-} from '../../../../src/protocol/schema/share-acknowledge.js'
+} from '../../../../src/protocol/schema/share-acknowledge.ts'
 import {
   ShareFetchRequest,
   ShareFetchResponse,
-} from '../../../../src/protocol/schema/share-fetch.js'
-import { assertInvariant } from '../../../support/broken-invariant.js'
-import { mayHaveElapsed } from '../cluster.js'
-import { getOrCreate } from '../model/get-or-create.js'
-import { DELIVERY_LIMIT, RECORD_LOCK_MS } from '../scenario.js'
-import type { SimulationContext } from '../simulated-workload.js'
-import { SHARED_TOPIC } from '../topics.js'
-import { SHARE_GROUP } from './share-consumer.js'
-import { offsetsOf, type ShareStateModel } from './share-state-model.js'
+} from '../../../../src/protocol/schema/share-fetch.ts'
+import { assertInvariant } from '../../../support/broken-invariant.ts'
+import { mayHaveElapsed } from '../cluster.ts'
+import { getOrCreate } from '../model/get-or-create.ts'
+import { DELIVERY_LIMIT, RECORD_LOCK_MS } from '../scenario.ts'
+import type { SimulationContext } from '../simulated-workload.ts'
+import { SHARED_TOPIC } from '../topics.ts'
+import { SHARE_GROUP } from './share-consumer.ts'
+import { offsetsOf, type ShareStateModel } from './share-state-model.ts'
 
 const { ACCEPT, RELEASE } = AcknowledgeType
 
@@ -47,11 +47,12 @@ interface Confirmation {
 export class DeliveryModel {
   readonly #deliveries = new Map<number, Delivery[]>()
   readonly #confirmations = new Map<number, Confirmation>()
+  private readonly context: SimulationContext
+  private readonly state: ShareStateModel
 
-  constructor(
-    private readonly context: SimulationContext,
-    private readonly state: ShareStateModel,
-  ) {
+  constructor(context: SimulationContext, state: ShareStateModel) {
+    this.context = context
+    this.state = state
     const { observer } = context
     observer.onRequest(ShareFetchRequest, ShareFetchResponse, (request, broker) => {
       const arrival = this.#arrival(request, broker)

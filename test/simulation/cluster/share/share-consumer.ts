@@ -1,26 +1,26 @@
-import { AcknowledgeType } from '../../../../src/broker/share/in-flight-records.js'
-import { randomUuid } from '../../../../src/env/random.js'
-import { ErrorCode } from '../../../../src/protocol/errors.js'
-import { nextOffset } from '../../../../src/protocol/records/index.js'
+import { AcknowledgeType } from '../../../../src/broker/share/in-flight-records.ts'
+import { randomUuid } from '../../../../src/env/random.ts'
+import { ErrorCode } from '../../../../src/protocol/errors.ts'
+import { nextOffset } from '../../../../src/protocol/records/index.ts'
 import {
   ShareAcknowledgeRequest,
   ShareAcknowledgeResponse,
-} from '../../../../src/protocol/schema/share-acknowledge.js'
+} from '../../../../src/protocol/schema/share-acknowledge.ts'
 import {
   ShareFetchRequest,
   ShareFetchResponse,
-} from '../../../../src/protocol/schema/share-fetch.js'
+} from '../../../../src/protocol/schema/share-fetch.ts'
 import {
   ShareGroupHeartbeatRequest,
   ShareGroupHeartbeatResponse,
-} from '../../../../src/protocol/schema/share-group-heartbeat.js'
-import { Coordinator, KeyType } from '../../../support/cluster/coordinator.js'
-import { MEMBER_FENCED } from '../../../support/cluster/group-member.js'
-import { splitBatches } from '../model/batch.js'
-import { checkRecords } from '../model/check-records.js'
-import type { ModelClient, Target } from '../model-client.js'
-import { RECORD_LOCK_MS, SESSION_TIMEOUT_MS } from '../scenario.js'
-import { SHARED_TOPIC } from '../topics.js'
+} from '../../../../src/protocol/schema/share-group-heartbeat.ts'
+import { Coordinator, KeyType } from '../../../support/cluster/coordinator.ts'
+import { MEMBER_FENCED } from '../../../support/cluster/group-member.ts'
+import { splitBatches } from '../model/batch.ts'
+import { checkRecords } from '../model/check-records.ts'
+import type { ModelClient, Target } from '../model-client.ts'
+import { RECORD_LOCK_MS, SESSION_TIMEOUT_MS } from '../scenario.ts'
+import { SHARED_TOPIC } from '../topics.ts'
 
 export const SHARE_GROUP = 'workers'
 
@@ -39,8 +39,10 @@ export class ShareConsumer {
   #isAssigned = false
   #nextHeartbeatMs = 0
   #session = { nodeId: -1, epoch: 0 }
+  private readonly client: ModelClient
 
-  constructor(private readonly client: ModelClient) {
+  constructor(client: ModelClient) {
+    this.client = client
     this.#coordinator = new Coordinator(client, KeyType.GROUP, SHARE_GROUP)
     this.#memberId = randomUuid(client.random)
   }

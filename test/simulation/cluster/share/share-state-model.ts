@@ -1,21 +1,21 @@
 import { isDeepStrictEqual } from 'node:util'
-import { AcknowledgeType } from '../../../../src/broker/share/in-flight-records.js'
-import { RecordState } from '../../../../src/broker/share/run-list.js'
-import { SHARE_STATE_TOPIC } from '../../../../src/coordinator/share/share-coordinator-config.js'
-import { shareStateRecords } from '../../../../src/protocol/record-types.js'
-import type { LogRecord } from '../../../../src/protocol/records/index.js'
+import { AcknowledgeType } from '../../../../src/broker/share/in-flight-records.ts'
+import { RecordState } from '../../../../src/broker/share/run-list.ts'
+import { SHARE_STATE_TOPIC } from '../../../../src/coordinator/share/share-coordinator-config.ts'
+import { shareStateRecords } from '../../../../src/protocol/record-types.ts'
+import type { LogRecord } from '../../../../src/protocol/records/index.ts'
 import {
   ShareSnapshotKey,
   type ShareUpdateValue,
-} from '../../../../src/protocol/schema/share-state-records.js'
-import { assertInvariant } from '../../../support/broken-invariant.js'
-import { decodeBatch, type StoredRecord } from '../coordinators/records.js'
-import { recordsIn } from '../model/batch.js'
-import { getOrCreate } from '../model/get-or-create.js'
-import type { PartitionHistory } from '../model/partition-history.js'
-import { DELIVERY_LIMIT } from '../scenario.js'
-import type { SimulationContext } from '../simulated-workload.js'
-import { DEAD_LETTER_TOPIC, SHARED_TOPIC } from '../topics.js'
+} from '../../../../src/protocol/schema/share-state-records.ts'
+import { assertInvariant } from '../../../support/broken-invariant.ts'
+import { decodeBatch, type StoredRecord } from '../coordinators/records.ts'
+import { recordsIn } from '../model/batch.ts'
+import { getOrCreate } from '../model/get-or-create.ts'
+import type { PartitionHistory } from '../model/partition-history.ts'
+import { DELIVERY_LIMIT } from '../scenario.ts'
+import type { SimulationContext } from '../simulated-workload.ts'
+import { DEAD_LETTER_TOPIC, SHARED_TOPIC } from '../topics.ts'
 
 const { AVAILABLE, ACKNOWLEDGED, ARCHIVING, ARCHIVED } = RecordState
 
@@ -43,8 +43,10 @@ export class ShareStateModel {
   #source: PartitionHistory | undefined
   #startOffset = 0
   #leaderEpoch = 0
+  private readonly context: SimulationContext
 
-  constructor(private readonly context: SimulationContext) {
+  constructor(context: SimulationContext) {
+    this.context = context
     context.observer.onCommitted.push((batch, history) => {
       if (history.topic === SHARED_TOPIC) this.#source = history
       if (history.topic === DEAD_LETTER_TOPIC) {

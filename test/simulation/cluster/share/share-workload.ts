@@ -1,16 +1,16 @@
-import { ConfigResourceType } from '../../../../src/metadata/config/resource.js'
-import { ErrorCode } from '../../../../src/protocol/errors.js'
+import { ConfigResourceType } from '../../../../src/metadata/config/resource.ts'
+import { ErrorCode } from '../../../../src/protocol/errors.ts'
 import {
   UpdateFeaturesRequest,
   UpdateFeaturesResponse,
-} from '../../../../src/protocol/schema/update-features.js'
-import { Actors } from '../actors.js'
-import { KeyedProducer } from '../churn/keyed-producer.js'
-import type { SimulatedWorkload, SimulationContext } from '../simulated-workload.js'
-import { DEAD_LETTER_TOPIC, SHARED_TOPIC } from '../topics.js'
-import { DeliveryModel } from './delivery-model.js'
-import { SHARE_GROUP, ShareConsumer } from './share-consumer.js'
-import { ShareStateModel } from './share-state-model.js'
+} from '../../../../src/protocol/schema/update-features.ts'
+import { Actors } from '../actors.ts'
+import { KeyedProducer } from '../churn/keyed-producer.ts'
+import type { SimulatedWorkload, SimulationContext } from '../simulated-workload.ts'
+import { DEAD_LETTER_TOPIC, SHARED_TOPIC } from '../topics.ts'
+import { DeliveryModel } from './delivery-model.ts'
+import { SHARE_GROUP, ShareConsumer } from './share-consumer.ts'
+import { ShareStateModel } from './share-state-model.ts'
 
 const GROUP_CONFIG = {
   'share.auto.offset.reset': 'earliest',
@@ -24,8 +24,10 @@ export class ShareWorkload implements SimulatedWorkload {
   readonly #members: Actors
   readonly #consumers: ShareConsumer[] = []
   readonly #state: ShareStateModel
+  private readonly context: SimulationContext
 
-  constructor(private readonly context: SimulationContext) {
+  constructor(context: SimulationContext) {
+    this.context = context
     this.#producers = new Actors(context)
     this.#members = new Actors(context)
     this.#state = new ShareStateModel(context)

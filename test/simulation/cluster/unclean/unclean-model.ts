@@ -2,19 +2,19 @@ import {
   LeaderRecoveryState,
   NO_LEADER,
   type PartitionImage,
-} from '../../../../src/metadata/topic.js'
+} from '../../../../src/metadata/topic.ts'
 import {
   baseOffset,
   nextOffset,
   partitionLeaderEpoch,
-} from '../../../../src/protocol/records/index.js'
-import type { PartitionLog } from '../../../../src/storage/log/partition-log.js'
-import { assertInvariant } from '../../../support/broken-invariant.js'
-import type { Machine } from '../machine.js'
-import { describeBatch, readBatches } from '../model/batch.js'
-import { getOrCreate } from '../model/get-or-create.js'
-import type { SimulationContext } from '../simulated-workload.js'
-import { UNCLEAN_TOPIC } from '../topics.js'
+} from '../../../../src/protocol/records/index.ts'
+import type { PartitionLog } from '../../../../src/storage/log/partition-log.ts'
+import { assertInvariant } from '../../../support/broken-invariant.ts'
+import type { Machine } from '../machine.ts'
+import { describeBatch, readBatches } from '../model/batch.ts'
+import { getOrCreate } from '../model/get-or-create.ts'
+import type { SimulationContext } from '../simulated-workload.ts'
+import { UNCLEAN_TOPIC } from '../topics.ts'
 
 /** A batch, which its leader epoch and base offset identify. */
 interface KnownBatch {
@@ -39,8 +39,11 @@ export class UncleanModel {
   readonly #committed = new Map<number, KnownBatch>()
   readonly #uncleanEpochs = new Set<number>()
   #image: PartitionImage | undefined
+  private readonly context: SimulationContext
 
-  constructor(private readonly context: SimulationContext) {}
+  constructor(context: SimulationContext) {
+    this.context = context
+  }
 
   /** The newest metadata of the partition on any broker. */
   get image(): PartitionImage | undefined {

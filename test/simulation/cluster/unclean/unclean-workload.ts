@@ -1,14 +1,14 @@
-import { NO_LEADER } from '../../../../src/metadata/topic.js'
+import { NO_LEADER } from '../../../../src/metadata/topic.ts'
 import {
   ElectLeadersRequest,
   ElectLeadersResponse,
-} from '../../../../src/protocol/schema/elect-leaders.js'
-import type { Client } from '../../../support/cluster/client.js'
-import { Actors } from '../actors.js'
-import { KeyedProducer } from '../churn/keyed-producer.js'
-import type { SimulatedWorkload, SimulationContext } from '../simulated-workload.js'
-import { UNCLEAN_TOPIC } from '../topics.js'
-import { UncleanModel } from './unclean-model.js'
+} from '../../../../src/protocol/schema/elect-leaders.ts'
+import type { Client } from '../../../support/cluster/client.ts'
+import { Actors } from '../actors.ts'
+import { KeyedProducer } from '../churn/keyed-producer.ts'
+import type { SimulatedWorkload, SimulationContext } from '../simulated-workload.ts'
+import { UNCLEAN_TOPIC } from '../topics.ts'
+import { UncleanModel } from './unclean-model.ts'
 
 const UNCLEAN = 1
 
@@ -18,8 +18,10 @@ export class UncleanWorkload implements SimulatedWorkload {
   readonly #model: UncleanModel
   /** Whether the topic enables unclean elections. Otherwise an operator requests them. */
   readonly #isAutomatic: boolean
+  private readonly context: SimulationContext
 
-  constructor(private readonly context: SimulationContext) {
+  constructor(context: SimulationContext) {
+    this.context = context
     this.#actors = new Actors(context)
     this.#model = new UncleanModel(context)
     this.#isAutomatic = context.cluster.random.int(2) === 0

@@ -1,12 +1,12 @@
-import type { ControllerChannel } from '../../../../src/controller/channel.js'
-import type { DecisionContext } from '../../../../src/controller/decision.js'
-import { alterPartition } from '../../../../src/controller/topics/alter-partition.js'
-import type { BrokerConfig } from '../../../../src/metadata/config/broker-config.js'
-import type { MetadataImage } from '../../../../src/metadata/image.js'
-import { bootstrapLevels } from '../../../../src/metadata/metadata-versions.js'
-import { decodeRecord, encodeRecord, type MetadataRecord } from '../../../../src/metadata/record.js'
-import { ErrorCode, KafkaError } from '../../../../src/protocol/errors.js'
-import type { AlterPartitionRequest } from '../../../../src/protocol/schema/alter-partition.js'
+import type { ControllerChannel } from '../../../../src/controller/channel.ts'
+import type { DecisionContext } from '../../../../src/controller/decision.ts'
+import { alterPartition } from '../../../../src/controller/topics/alter-partition.ts'
+import type { BrokerConfig } from '../../../../src/metadata/config/broker-config.ts'
+import type { MetadataImage } from '../../../../src/metadata/image.ts'
+import { bootstrapLevels } from '../../../../src/metadata/metadata-versions.ts'
+import { decodeRecord, encodeRecord, type MetadataRecord } from '../../../../src/metadata/record.ts'
+import { ErrorCode, KafkaError } from '../../../../src/protocol/errors.ts'
+import type { AlterPartitionRequest } from '../../../../src/protocol/schema/alter-partition.ts'
 
 /** The latest production feature levels. */
 export const FEATURES: readonly MetadataRecord[] = [...bootstrapLevels()].map(

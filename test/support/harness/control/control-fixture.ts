@@ -1,11 +1,11 @@
 import { once } from 'node:events'
 import { connect, type Socket } from 'node:net'
-import type { BrokerOptions } from '../../../../src/index.js'
-import { controlRoutes } from '../../../../src/tools/embedded/control/control-handler.js'
-import { isParameter } from '../../../../src/tools/http/route.js'
-import { validationError } from '../../../../src/tools/http/schema.js'
-import { type Body, Fixture } from '../../broker-fixture.js'
-import type { Teardown } from '../../teardown.js'
+import type { BrokerOptions } from '../../../../src/index.ts'
+import { controlRoutes } from '../../../../src/tools/embedded/control/control-handler.ts'
+import { isParameter } from '../../../../src/tools/http/route.ts'
+import { validationError } from '../../../../src/tools/http/schema.ts'
+import { type Body, Fixture } from '../../broker-fixture.ts'
+import type { Teardown } from '../../teardown.ts'
 
 export interface ControlResponse {
   readonly status: number
@@ -19,8 +19,11 @@ export class ControlFixture {
   static async start(t: Teardown, options: BrokerOptions = {}): Promise<ControlFixture> {
     return new ControlFixture(await Fixture.start(t, { controlPort: 0, ...options }))
   }
+  readonly fixture: Fixture
 
-  private constructor(readonly fixture: Fixture) {}
+  private constructor(fixture: Fixture) {
+    this.fixture = fixture
+  }
 
   get broker() {
     return this.fixture.broker
@@ -98,8 +101,10 @@ export class RawHttp {
     await once(socket, 'connect')
     return raw
   }
+  private readonly socket: Socket
 
-  constructor(private readonly socket: Socket) {
+  constructor(socket: Socket) {
+    this.socket = socket
     socket.on('error', () => {})
     socket.on('data', (bytes) => {
       this.received += bytes.toString()

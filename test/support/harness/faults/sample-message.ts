@@ -1,13 +1,13 @@
-import { randomUuid, seededRandom } from '../../../../src/env/random.js'
-import type { WireType } from '../../../../src/protocol/codec/field.js'
+import { randomUuid, seededRandom } from '../../../../src/env/random.ts'
+import type { WireType } from '../../../../src/protocol/codec/field.ts'
 import {
   type AnyMessage,
   type Fields,
   includes,
   NO_VERSIONS,
   ZERO_UUID,
-} from '../../../../src/protocol/codec/index.js'
-import { planStruct } from '../../../../src/protocol/codec/plan.js'
+} from '../../../../src/protocol/codec/index.ts'
+import { planStruct } from '../../../../src/protocol/codec/plan.ts'
 
 type Struct = Readonly<Record<string, unknown>>
 

@@ -1,13 +1,13 @@
-import { decode } from '../../../../src/protocol/codec/index.js'
-import { ErrorCode, errorName } from '../../../../src/protocol/errors.js'
+import { decode } from '../../../../src/protocol/codec/index.ts'
+import { ErrorCode, errorName } from '../../../../src/protocol/errors.ts'
 import {
   ControlRecordType,
   controlRecordType,
   forEachRecord,
-} from '../../../../src/protocol/records/index.js'
-import { LeaderChangeMessage } from '../../../../src/protocol/schema/control-records.js'
-import type { EntryBatch, RaftRequest, RaftResponse } from '../../../../src/raft/core/messages.js'
-import { committedBatch, readControlState } from '../../../../src/raft/records.js'
+} from '../../../../src/protocol/records/index.ts'
+import { LeaderChangeMessage } from '../../../../src/protocol/schema/control-records.ts'
+import type { EntryBatch, RaftRequest, RaftResponse } from '../../../../src/raft/core/messages.ts'
+import { committedBatch, readControlState } from '../../../../src/raft/records.ts'
 
 /** Formats a batch, for example as `2..3 of epoch 1 (a b)`. */
 export function formatBatch(batch: EntryBatch): string {

@@ -1,9 +1,9 @@
-import { seededRandom } from '../../../../src/env/random.js'
-import { ErrorCode } from '../../../../src/protocol/errors.js'
-import type { OffsetAndEpoch } from '../../../../src/raft/client.js'
-import { RaftCore } from '../../../../src/raft/core/core.js'
-import type { Effect, QuorumState } from '../../../../src/raft/core/effects.js'
-import type { EpochStart } from '../../../../src/raft/core/epoch-history.js'
+import { seededRandom } from '../../../../src/env/random.ts'
+import { ErrorCode } from '../../../../src/protocol/errors.ts'
+import type { OffsetAndEpoch } from '../../../../src/raft/client.ts'
+import { RaftCore } from '../../../../src/raft/core/core.ts'
+import type { Effect, QuorumState } from '../../../../src/raft/core/effects.ts'
+import type { EpochStart } from '../../../../src/raft/core/epoch-history.ts'
 import type {
   EntryBatch,
   FetchRequest,
@@ -11,11 +11,11 @@ import type {
   RaftRequest,
   RaftResponse,
   VoteRequest,
-} from '../../../../src/raft/core/messages.js'
-import { defaultRaftConfig, type RaftConfig } from '../../../../src/raft/core/replica.js'
-import { buildDataBatch } from '../../../../src/raft/records.js'
-import { VoterHistory } from '../../../../src/raft/voter-history.js'
-import { NO_DIRECTORY_ID, type VoterEndpoint, VoterSet } from '../../../../src/raft/voter-set.js'
+} from '../../../../src/raft/core/messages.ts'
+import { defaultRaftConfig, type RaftConfig } from '../../../../src/raft/core/replica.ts'
+import { buildDataBatch } from '../../../../src/raft/records.ts'
+import { VoterHistory } from '../../../../src/raft/voter-history.ts'
+import { NO_DIRECTORY_ID, type VoterEndpoint, VoterSet } from '../../../../src/raft/voter-set.ts'
 
 export interface ReplicaOptions {
   readonly id?: number

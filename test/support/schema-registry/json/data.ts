@@ -1,5 +1,5 @@
-import type { Random } from './random.js'
-import { NAMES, type Part, type Schema, VALUES } from './schemas.js'
+import type { Random } from './random.ts'
+import { NAMES, type Part, type Schema, VALUES } from './schemas.ts'
 
 /** Generates data that is likely to satisfy the schema. */
 export function randomData(random: Random, schema: Schema, root: Part, depth = 4): unknown {

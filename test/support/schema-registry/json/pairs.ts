@@ -1,8 +1,8 @@
 import { Ajv2020 } from 'ajv/dist/2020.js'
-import { json } from '../../../../src/tools/schema-registry/json/index.js'
-import { randomData } from './data.js'
-import { Random } from './random.js'
-import { mutate, type Part, randomDocument, type Schema } from './schemas.js'
+import { json } from '../../../../src/tools/schema-registry/json/index.ts'
+import { randomData } from './data.ts'
+import { Random } from './random.ts'
+import { mutate, type Part, randomDocument, type Schema } from './schemas.ts'
 
 const source = (schema: Schema) => ({ schema: JSON.stringify(schema), references: [] })
 

@@ -1,4 +1,4 @@
-import type { Random } from '../../../../src/env/random.js'
+import type { Random } from '../../../../src/env/random.ts'
 import {
   addField,
   allMessages,
@@ -7,7 +7,7 @@ import {
   pick,
   randomType,
   SCALARS,
-} from './model.js'
+} from './model.ts'
 
 const KINDS = [
   ['int32', 'int64', 'uint32', 'uint64', 'bool'],

@@ -1,8 +1,8 @@
 import { create, type DescField, type DescMessage, ScalarType } from '@bufbuild/protobuf'
 import { type ReflectMessage, reflect } from '@bufbuild/protobuf/reflect'
 import { FeatureSet_FieldPresence as Presence } from '@bufbuild/protobuf/wkt'
-import type { Random } from '../../../../src/env/random.js'
-import { pick } from './model.js'
+import type { Random } from '../../../../src/env/random.ts'
+import { pick } from './model.ts'
 
 const DEPTH_MAX = 3
 /** Also used for bytes fields, which may be read as strings and so must be valid UTF-8. */

@@ -1,4 +1,4 @@
-import type { Random } from '../../../../src/env/random.js'
+import type { Random } from '../../../../src/env/random.ts'
 
 /** A mutable schema that can be printed as text. */
 export interface Model {

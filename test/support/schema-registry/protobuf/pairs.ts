@@ -1,13 +1,13 @@
 import { fromBinary, toBinary } from '@bufbuild/protobuf'
 import { reflect } from '@bufbuild/protobuf/reflect'
-import { seededRandom } from '../../../../src/env/random.js'
-import { compareFiles } from '../../../../src/tools/schema-registry/protobuf/compare.js'
-import { protobuf } from '../../../../src/tools/schema-registry/protobuf/index.js'
-import { load } from '../../../../src/tools/schema-registry/protobuf/load.js'
-import { mutate } from './changes.js'
-import { randomMessage } from './data.js'
-import { DataLossChecker, type EXCEPTIONS } from './data-loss-checker.js'
-import { decorate, randomModel, textOf } from './model.js'
+import { seededRandom } from '../../../../src/env/random.ts'
+import { compareFiles } from '../../../../src/tools/schema-registry/protobuf/compare.ts'
+import { protobuf } from '../../../../src/tools/schema-registry/protobuf/index.ts'
+import { load } from '../../../../src/tools/schema-registry/protobuf/load.ts'
+import { mutate } from './changes.ts'
+import { randomMessage } from './data.ts'
+import { DataLossChecker, type EXCEPTIONS } from './data-loss-checker.ts'
+import { decorate, randomModel, textOf } from './model.ts'
 
 const RECORDS = 3
 

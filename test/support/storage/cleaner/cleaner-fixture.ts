@@ -1,4 +1,4 @@
-import { MemoryDisk } from '../../../../src/env/disk/memory-disk.js'
+import { MemoryDisk } from '../../../../src/env/disk/memory-disk.ts'
 import {
   batchesOf,
   batchSize,
@@ -7,18 +7,18 @@ import {
   isTransactional,
   lastOffset,
   producerId,
-} from '../../../../src/protocol/records/batch.js'
-import { buildBatch } from '../../../../src/protocol/records/builder.js'
+} from '../../../../src/protocol/records/batch.ts'
+import { buildBatch } from '../../../../src/protocol/records/builder.ts'
 import {
   buildEndTxnMarker,
   ControlRecordType,
   controlRecordType,
-} from '../../../../src/protocol/records/control-records.js'
-import { type LogRecord, recordsOf } from '../../../../src/protocol/records/record.js'
-import { cleanableRange, isWorthCleaning } from '../../../../src/storage/cleaner/log-to-clean.js'
-import { AppendOrigin, type Log } from '../../../../src/storage/log/log.js'
-import type { PartitionLog } from '../../../../src/storage/log/partition-log.js'
-import { append, type ManualClock, MEGABYTE, START_MS } from '../storage-fixture.js'
+} from '../../../../src/protocol/records/control-records.ts'
+import { type LogRecord, recordsOf } from '../../../../src/protocol/records/record.ts'
+import { cleanableRange, isWorthCleaning } from '../../../../src/storage/cleaner/log-to-clean.ts'
+import { AppendOrigin, type Log } from '../../../../src/storage/log/log.ts'
+import type { PartitionLog } from '../../../../src/storage/log/partition-log.ts'
+import { append, type ManualClock, MEGABYTE, START_MS } from '../storage-fixture.ts'
 
 /** The cleaner's backoff in the tests. */
 export const BACKOFF_MS = 100

@@ -1,11 +1,11 @@
 import t from 'tap'
-import { apiVersions } from '../../../../src/broker/api/api-versions.js'
-import { describeCluster } from '../../../../src/broker/api/describe-cluster.js'
-import { metadata } from '../../../../src/broker/api/metadata.js'
-import type { Handler } from '../../../../src/network/handler.js'
-import { ErrorCode } from '../../../../src/protocol/errors.js'
-import { assertMatch } from '../../../support/assert-match.js'
-import { type Body, feature, peer, sendRequest, servicesOf, stateOf } from '../admin-fixtures.js'
+import { apiVersions } from '../../../../src/broker/api/api-versions.ts'
+import { describeCluster } from '../../../../src/broker/api/describe-cluster.ts'
+import { metadata } from '../../../../src/broker/api/metadata.ts'
+import type { Handler } from '../../../../src/network/handler.ts'
+import { ErrorCode } from '../../../../src/protocol/errors.ts'
+import { assertMatch } from '../../../support/assert-match.ts'
+import { type Body, feature, peer, sendRequest, servicesOf, stateOf } from '../admin-fixtures.ts'
 
 const SOFTWARE = { clientSoftwareName: 'test', clientSoftwareVersion: '1.0' }
 

@@ -1,6 +1,6 @@
 import t from 'tap'
-import { describeClientQuotas } from '../../../../src/broker/api/describe-client-quotas.js'
-import { denyingAuthorizer, sendRequest, servicesOf, stateOf } from '../admin-fixtures.js'
+import { describeClientQuotas } from '../../../../src/broker/api/describe-client-quotas.ts'
+import { denyingAuthorizer, sendRequest, servicesOf, stateOf } from '../admin-fixtures.ts'
 
 const user = { entityType: 'user', entityName: 'User1' }
 const clientId = { entityType: 'client-id', entityName: 'Client1' }

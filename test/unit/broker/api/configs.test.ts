@@ -1,11 +1,11 @@
 import t from 'tap'
-import { alterConfigs } from '../../../../src/broker/api/alter-configs.js'
-import { describeConfigs } from '../../../../src/broker/api/describe-configs.js'
-import { incrementalAlterConfigs } from '../../../../src/broker/api/incremental-alter-configs.js'
-import { listConfigResources } from '../../../../src/broker/api/list-config-resources.js'
-import { ErrorCode } from '../../../../src/protocol/errors.js'
-import { AclOperation } from '../../../../src/security/authorizer.js'
-import { assertMatch } from '../../../support/assert-match.js'
+import { alterConfigs } from '../../../../src/broker/api/alter-configs.ts'
+import { describeConfigs } from '../../../../src/broker/api/describe-configs.ts'
+import { incrementalAlterConfigs } from '../../../../src/broker/api/incremental-alter-configs.ts'
+import { listConfigResources } from '../../../../src/broker/api/list-config-resources.ts'
+import { ErrorCode } from '../../../../src/protocol/errors.ts'
+import { AclOperation } from '../../../../src/security/authorizer.ts'
+import { assertMatch } from '../../../support/assert-match.ts'
 import {
   type Body,
   broker,
@@ -18,7 +18,7 @@ import {
   stateOf,
   TOPIC_A,
   topic,
-} from '../admin-fixtures.js'
+} from '../admin-fixtures.ts'
 
 const TOPIC = 2
 const BROKER = 4

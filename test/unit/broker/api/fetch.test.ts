@@ -1,25 +1,25 @@
 import t from 'tap'
-import { fetch } from '../../../../src/broker/api/fetch.js'
-import { FetchMemory } from '../../../../src/broker/fetch/fetch-memory.js'
-import { FetchReader } from '../../../../src/broker/fetch/fetch-reader.js'
-import { DiskError } from '../../../../src/env/disk/disk.js'
-import { ErrorCode } from '../../../../src/protocol/errors.js'
-import { assertMatch } from '../../../support/assert-match.js'
+import { fetch } from '../../../../src/broker/api/fetch.ts'
+import { FetchMemory } from '../../../../src/broker/fetch/fetch-memory.ts'
+import { FetchReader } from '../../../../src/broker/fetch/fetch-reader.ts'
+import { DiskError } from '../../../../src/env/disk/disk.ts'
+import { ErrorCode } from '../../../../src/protocol/errors.ts'
+import { assertMatch } from '../../../support/assert-match.ts'
 import {
   type Body,
   ColdDisk,
   DataPlane,
   type HandlerOutcome,
   newPeer,
-} from '../../../support/broker/data-plane-fixture.js'
+} from '../../../support/broker/data-plane-fixture.ts'
 import {
   batchOf,
   bodyOf,
   createFixture,
   summary,
   VERSION,
-} from '../../../support/broker/fetch-fixture.js'
-import { MEGABYTE } from '../../../support/storage/storage-fixture.js'
+} from '../../../support/broker/fetch-fixture.ts'
+import { MEGABYTE } from '../../../support/storage/storage-fixture.ts'
 
 const UNKNOWN_ID = 'ESIzRFVmd4iZqrvM3e7_EA'
 

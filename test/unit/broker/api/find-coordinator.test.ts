@@ -1,13 +1,13 @@
 import t from 'tap'
-import { findCoordinator } from '../../../../src/broker/api/find-coordinator.js'
-import { metadata } from '../../../../src/broker/api/metadata.js'
+import { findCoordinator } from '../../../../src/broker/api/find-coordinator.ts'
+import { metadata } from '../../../../src/broker/api/metadata.ts'
 import type {
   ControllerChannel,
   ControllerRequestContext,
-} from '../../../../src/controller/channel.js'
-import { ErrorCode } from '../../../../src/protocol/errors.js'
-import { AclOperation } from '../../../../src/security/authorizer.js'
-import { denyingAuthorizer, sendRequest, servicesOf } from '../admin-fixtures.js'
+} from '../../../../src/controller/channel.ts'
+import { ErrorCode } from '../../../../src/protocol/errors.ts'
+import { AclOperation } from '../../../../src/security/authorizer.ts'
+import { denyingAuthorizer, sendRequest, servicesOf } from '../admin-fixtures.ts'
 
 t.test('a coordinator topic is created as the broker, not as the requesting client', async (t) => {
   const contexts: ControllerRequestContext[] = []

@@ -1,11 +1,11 @@
 import t from 'tap'
-import { describeCluster } from '../../../../src/broker/api/describe-cluster.js'
-import { describeTopicPartitions } from '../../../../src/broker/api/describe-topic-partitions.js'
-import { metadata } from '../../../../src/broker/api/metadata.js'
-import { ZERO_UUID } from '../../../../src/protocol/codec/index.js'
-import { ErrorCode } from '../../../../src/protocol/errors.js'
-import { AclOperation, ResourceType } from '../../../../src/security/authorizer.js'
-import { assertMatch } from '../../../support/assert-match.js'
+import { describeCluster } from '../../../../src/broker/api/describe-cluster.ts'
+import { describeTopicPartitions } from '../../../../src/broker/api/describe-topic-partitions.ts'
+import { metadata } from '../../../../src/broker/api/metadata.ts'
+import { ZERO_UUID } from '../../../../src/protocol/codec/index.ts'
+import { ErrorCode } from '../../../../src/protocol/errors.ts'
+import { AclOperation, ResourceType } from '../../../../src/security/authorizer.ts'
+import { assertMatch } from '../../../support/assert-match.ts'
 import {
   type Body,
   broker,
@@ -20,7 +20,7 @@ import {
   TOPIC_A,
   TOPIC_B,
   topic,
-} from '../admin-fixtures.js'
+} from '../admin-fixtures.ts'
 
 const AUTHORIZED_OPERATIONS_OMITTED = -(2 ** 31)
 const outcomes = ({ topics }: Body) => topics.map((it: Body) => [it.name, it.errorCode])

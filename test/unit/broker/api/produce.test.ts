@@ -1,17 +1,17 @@
 import t from 'tap'
-import { produce } from '../../../../src/broker/api/produce.js'
-import { CLOSE_CONNECTION, NO_RESPONSE } from '../../../../src/network/handler.js'
-import { ErrorCode } from '../../../../src/protocol/errors.js'
-import { CompressionType, updateChecksum } from '../../../../src/protocol/records/batch.js'
-import { assertMatch } from '../../../support/assert-match.js'
+import { produce } from '../../../../src/broker/api/produce.ts'
+import { CLOSE_CONNECTION, NO_RESPONSE } from '../../../../src/network/handler.ts'
+import { ErrorCode } from '../../../../src/protocol/errors.ts'
+import { CompressionType, updateChecksum } from '../../../../src/protocol/records/batch.ts'
+import { assertMatch } from '../../../support/assert-match.ts'
 import {
   type Body,
   DataPlane,
   type HandlerOutcome,
   newPeer,
-} from '../../../support/broker/data-plane-fixture.js'
-import { batchOf, MEGABYTE, START_MS, valuesOf } from '../../../support/storage/storage-fixture.js'
-import type { Teardown } from '../../../support/teardown.js'
+} from '../../../support/broker/data-plane-fixture.ts'
+import { batchOf, MEGABYTE, START_MS, valuesOf } from '../../../support/storage/storage-fixture.ts'
+import type { Teardown } from '../../../support/teardown.ts'
 
 const VERSION = 12
 

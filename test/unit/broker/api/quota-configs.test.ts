@@ -1,6 +1,6 @@
 import t from 'tap'
-import { describeConfigs } from '../../../../src/broker/api/describe-configs.js'
-import { assertMatch } from '../../../support/assert-match.js'
+import { describeConfigs } from '../../../../src/broker/api/describe-configs.ts'
+import { assertMatch } from '../../../support/assert-match.ts'
 import {
   type Body,
   broker,
@@ -11,7 +11,7 @@ import {
   servicesOf,
   setting,
   stateOf,
-} from '../admin-fixtures.js'
+} from '../admin-fixtures.ts'
 
 const BROKER = 4
 

@@ -1,9 +1,9 @@
 import t from 'tap'
-import { describeUserScramCredentials } from '../../../../src/broker/api/describe-user-scram-credentials.js'
-import { MetadataState } from '../../../../src/metadata/metadata-state.js'
-import type { RequestContext } from '../../../../src/network/handler.js'
-import type { DescribeUserScramCredentialsResponse } from '../../../../src/protocol/schema/describe-user-scram-credentials.js'
-import { allowEverything } from '../../../../src/security/authorizer.js'
+import { describeUserScramCredentials } from '../../../../src/broker/api/describe-user-scram-credentials.ts'
+import { MetadataState } from '../../../../src/metadata/metadata-state.ts'
+import type { RequestContext } from '../../../../src/network/handler.ts'
+import type { DescribeUserScramCredentialsResponse } from '../../../../src/protocol/schema/describe-user-scram-credentials.ts'
+import { allowEverything } from '../../../../src/security/authorizer.ts'
 
 t.test('a request for very many users does not block other clients', async (t) => {
   const services = { metadata: new MetadataState('cluster'), authorizer: allowEverything }

@@ -1,11 +1,11 @@
 import t from 'tap'
-import { createPartitions } from '../../../../src/broker/api/create-partitions.js'
-import { createTopics } from '../../../../src/broker/api/create-topics.js'
-import { deleteTopics } from '../../../../src/broker/api/delete-topics.js'
-import { ZERO_UUID } from '../../../../src/protocol/codec/index.js'
-import { ErrorCode, KafkaError } from '../../../../src/protocol/errors.js'
-import { AclOperation, ResourceType } from '../../../../src/security/authorizer.js'
-import { assertMatch } from '../../../support/assert-match.js'
+import { createPartitions } from '../../../../src/broker/api/create-partitions.ts'
+import { createTopics } from '../../../../src/broker/api/create-topics.ts'
+import { deleteTopics } from '../../../../src/broker/api/delete-topics.ts'
+import { ZERO_UUID } from '../../../../src/protocol/codec/index.ts'
+import { ErrorCode, KafkaError } from '../../../../src/protocol/errors.ts'
+import { AclOperation, ResourceType } from '../../../../src/security/authorizer.ts'
+import { assertMatch } from '../../../support/assert-match.ts'
 import {
   type Body,
   broker,
@@ -19,7 +19,7 @@ import {
   TOPIC_A,
   TOPIC_B,
   topic,
-} from '../admin-fixtures.js'
+} from '../admin-fixtures.ts'
 
 const { INVALID_REQUEST, TOPIC_AUTHORIZATION_FAILED, REQUEST_TIMED_OUT } = ErrorCode
 const { CREATE, DELETE, DESCRIBE, DESCRIBE_CONFIGS, ALTER } = AclOperation

@@ -1,12 +1,12 @@
 import t from 'tap'
-import { fetch } from '../../../../src/broker/api/fetch.js'
-import { produce } from '../../../../src/broker/api/produce.js'
-import { ErrorCode } from '../../../../src/protocol/errors.js'
-import { buildEndTxnMarker, ControlRecordType } from '../../../../src/protocol/records/index.js'
-import { assertMatch } from '../../../support/assert-match.js'
-import { type Body, DataPlane, newPeer } from '../../../support/broker/data-plane-fixture.js'
-import { type BatchOptions, batchOf, START_MS } from '../../../support/storage/storage-fixture.js'
-import { settle, TrackedRequest } from '../../coordinator/tracked-request.js'
+import { fetch } from '../../../../src/broker/api/fetch.ts'
+import { produce } from '../../../../src/broker/api/produce.ts'
+import { ErrorCode } from '../../../../src/protocol/errors.ts'
+import { buildEndTxnMarker, ControlRecordType } from '../../../../src/protocol/records/index.ts'
+import { assertMatch } from '../../../support/assert-match.ts'
+import { type Body, DataPlane, newPeer } from '../../../support/broker/data-plane-fixture.ts'
+import { type BatchOptions, batchOf, START_MS } from '../../../support/storage/storage-fixture.ts'
+import { settle, TrackedRequest } from '../../coordinator/tracked-request.ts'
 
 /** The Produce versions that differ in transaction handling. */
 const VERIFIES = 10

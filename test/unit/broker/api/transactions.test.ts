@@ -1,25 +1,25 @@
 import t from 'tap'
-import { addOffsetsToTxn } from '../../../../src/broker/api/add-offsets-to-txn.js'
-import { addPartitionsToTxn } from '../../../../src/broker/api/add-partitions-to-txn.js'
-import { describeTransactions } from '../../../../src/broker/api/describe-transactions.js'
-import { endTxn } from '../../../../src/broker/api/end-txn.js'
-import { initProducerId } from '../../../../src/broker/api/init-producer-id.js'
-import { listTransactions } from '../../../../src/broker/api/list-transactions.js'
-import { CoordinatorPublisher } from '../../../../src/broker/coordinator-publisher.js'
-import type { GroupCoordinator } from '../../../../src/coordinator/group/group-coordinator.js'
-import { TRANSACTION_STATE_TOPIC } from '../../../../src/coordinator/transaction/transaction-config.js'
-import { TransactionCoordinator } from '../../../../src/coordinator/transaction/transaction-coordinator.js'
-import { silentLogger } from '../../../../src/env/logger.js'
-import { ErrorCode } from '../../../../src/protocol/errors.js'
-import { AclOperation, type Authorizer, ResourceType } from '../../../../src/security/authorizer.js'
-import { assertMatch } from '../../../support/assert-match.js'
-import { type Body, DataPlane, NODE_ID } from '../../../support/broker/data-plane-fixture.js'
-import { settle } from '../../coordinator/tracked-request.js'
+import { addOffsetsToTxn } from '../../../../src/broker/api/add-offsets-to-txn.ts'
+import { addPartitionsToTxn } from '../../../../src/broker/api/add-partitions-to-txn.ts'
+import { describeTransactions } from '../../../../src/broker/api/describe-transactions.ts'
+import { endTxn } from '../../../../src/broker/api/end-txn.ts'
+import { initProducerId } from '../../../../src/broker/api/init-producer-id.ts'
+import { listTransactions } from '../../../../src/broker/api/list-transactions.ts'
+import { CoordinatorPublisher } from '../../../../src/broker/coordinator-publisher.ts'
+import type { GroupCoordinator } from '../../../../src/coordinator/group/group-coordinator.ts'
+import { TRANSACTION_STATE_TOPIC } from '../../../../src/coordinator/transaction/transaction-config.ts'
+import { TransactionCoordinator } from '../../../../src/coordinator/transaction/transaction-coordinator.ts'
+import { silentLogger } from '../../../../src/env/logger.ts'
+import { ErrorCode } from '../../../../src/protocol/errors.ts'
+import { AclOperation, type Authorizer, ResourceType } from '../../../../src/security/authorizer.ts'
+import { assertMatch } from '../../../support/assert-match.ts'
+import { type Body, DataPlane, NODE_ID } from '../../../support/broker/data-plane-fixture.ts'
+import { settle } from '../../coordinator/tracked-request.ts'
 import {
   FakeMarkerChannel,
   TRANSACTION_CONFIG,
-} from '../../coordinator/transaction/transaction-fixture.js'
-import { denyingAuthorizer } from '../admin-fixtures.js'
+} from '../../coordinator/transaction/transaction-fixture.ts'
+import { denyingAuthorizer } from '../admin-fixtures.ts'
 
 const ID = 'orders'
 const { CLUSTER_AUTHORIZATION_FAILED, GROUP_AUTHORIZATION_FAILED, NONE, NOT_COORDINATOR } =
@@ -36,8 +36,10 @@ class Broker {
   readonly groups = { partitions: { partitionFor: () => 7 } } as unknown as GroupCoordinator
   authorizer: Authorizer
   topicId = ''
+  readonly plane: DataPlane
 
-  private constructor(readonly plane: DataPlane) {
+  private constructor(plane: DataPlane) {
+    this.plane = plane
     this.authorizer = plane.authorizer
     this.transactions = new TransactionCoordinator({
       clocks: plane.clocks,

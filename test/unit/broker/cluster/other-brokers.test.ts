@@ -1,8 +1,8 @@
 import t from 'tap'
-import { RegisteredBrokers } from '../../../../src/broker/cluster/other-brokers.js'
-import { NodeClients } from '../../../../src/client/node-clients.js'
-import { VirtualWorld } from '../../../support/virtual-world.js'
-import { ClusterMetadata, registered } from '../cluster-metadata.js'
+import { RegisteredBrokers } from '../../../../src/broker/cluster/other-brokers.ts'
+import { NodeClients } from '../../../../src/client/node-clients.ts'
+import { VirtualWorld } from '../../../support/virtual-world.ts'
+import { ClusterMetadata, registered } from '../cluster-metadata.ts'
 
 const listenerAt = (name: string, host: string) => ({ name, host, port: 9092, securityProtocol: 0 })
 

@@ -1,16 +1,16 @@
 import t from 'tap'
-import { fetch } from '../../../../src/broker/api/fetch.js'
-import { partitionKey, SessionPartition } from '../../../../src/broker/fetch/fetch-session.js'
+import { fetch } from '../../../../src/broker/api/fetch.ts'
+import { partitionKey, SessionPartition } from '../../../../src/broker/fetch/fetch-session.ts'
 import {
   FetchSessionCache,
   newFetchSessions,
-} from '../../../../src/broker/fetch/fetch-session-cache.js'
-import { seededRandom } from '../../../../src/env/random.js'
-import type { Handler } from '../../../../src/network/handler.js'
-import { ZERO_UUID } from '../../../../src/protocol/codec/index.js'
-import { ErrorCode } from '../../../../src/protocol/errors.js'
-import { assertMatch } from '../../../support/assert-match.js'
-import type { Body } from '../../../support/broker/data-plane-fixture.js'
+} from '../../../../src/broker/fetch/fetch-session-cache.ts'
+import { seededRandom } from '../../../../src/env/random.ts'
+import type { Handler } from '../../../../src/network/handler.ts'
+import { ZERO_UUID } from '../../../../src/protocol/codec/index.ts'
+import { ErrorCode } from '../../../../src/protocol/errors.ts'
+import { assertMatch } from '../../../support/assert-match.ts'
+import type { Body } from '../../../support/broker/data-plane-fixture.ts'
 import {
   batchOf,
   bodyOf,
@@ -18,8 +18,8 @@ import {
   type FetchTarget,
   summary,
   VERSION,
-} from '../../../support/broker/fetch-fixture.js'
-import { ManualClock } from '../../../support/storage/storage-fixture.js'
+} from '../../../support/broker/fetch-fixture.ts'
+import { ManualClock } from '../../../support/storage/storage-fixture.ts'
 
 t.test('incremental requests and responses contain only changes (KIP-227)', async (t) => {
   const { plane, sendFetch } = await createFixture(t)

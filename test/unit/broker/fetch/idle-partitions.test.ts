@@ -1,20 +1,20 @@
 import t from 'tap'
-import { fetch } from '../../../../src/broker/api/fetch.js'
-import type { Handler } from '../../../../src/network/handler.js'
-import { ErrorCode } from '../../../../src/protocol/errors.js'
-import { allowEverything } from '../../../../src/security/authorizer.js'
-import { assertMatch } from '../../../support/assert-match.js'
-import { type Body, DataPlane, newPeer } from '../../../support/broker/data-plane-fixture.js'
+import { fetch } from '../../../../src/broker/api/fetch.ts'
+import type { Handler } from '../../../../src/network/handler.ts'
+import { ErrorCode } from '../../../../src/protocol/errors.ts'
+import { allowEverything } from '../../../../src/security/authorizer.ts'
+import { assertMatch } from '../../../support/assert-match.ts'
+import { type Body, DataPlane, newPeer } from '../../../support/broker/data-plane-fixture.ts'
 import {
   batchOf,
   bodyOf,
   type FetchTarget,
   summary,
   VERSION,
-} from '../../../support/broker/fetch-fixture.js'
-import { MAX_LAG_MS } from '../../../support/broker/replication/test-broker.js'
-import type { Teardown } from '../../../support/teardown.js'
-import { ReplicaCluster } from '../replication/replica-cluster.js'
+} from '../../../support/broker/fetch-fixture.ts'
+import { MAX_LAG_MS } from '../../../support/broker/replication/test-broker.ts'
+import type { Teardown } from '../../../support/teardown.ts'
+import { ReplicaCluster } from '../replication/replica-cluster.ts'
 
 const PARTITIONS = 200
 const LONG_POLL = { maxWaitMs: 500 }

@@ -2,16 +2,16 @@ import t from 'tap'
 import {
   AlterPartitionManager,
   type IsrOwner,
-} from '../../../../src/broker/replication/alter-partition-manager.js'
-import type { ConfirmedIsr, IsrChange } from '../../../../src/broker/replication/leader-replicas.js'
-import type { ControllerChannel } from '../../../../src/controller/channel.js'
-import { silentLogger } from '../../../../src/env/logger.js'
-import { ErrorCode, KafkaError } from '../../../../src/protocol/errors.js'
+} from '../../../../src/broker/replication/alter-partition-manager.ts'
+import type { ConfirmedIsr, IsrChange } from '../../../../src/broker/replication/leader-replicas.ts'
+import type { ControllerChannel } from '../../../../src/controller/channel.ts'
+import { silentLogger } from '../../../../src/env/logger.ts'
+import { ErrorCode, KafkaError } from '../../../../src/protocol/errors.ts'
 import type {
   AlterPartitionRequest,
   AlterPartitionResponse,
-} from '../../../../src/protocol/schema/alter-partition.js'
-import { ManualClock } from '../../../support/storage/storage-fixture.js'
+} from '../../../../src/protocol/schema/alter-partition.ts'
+import { ManualClock } from '../../../support/storage/storage-fixture.ts'
 
 type PendingRequest = {
   readonly request: AlterPartitionRequest
@@ -63,8 +63,11 @@ class Owner implements IsrOwner {
   readonly topicId = 'ESIzRFVmd4iZqrvM3e7_EA'
   readonly results: unknown[] = []
   shouldRetry = false
+  readonly partition: number
 
-  constructor(readonly partition: number) {}
+  constructor(partition: number) {
+    this.partition = partition
+  }
 
   isrConfirmed(_change: IsrChange, { isr, partitionEpoch }: ConfirmedIsr): void {
     this.results.push([isr, partitionEpoch])

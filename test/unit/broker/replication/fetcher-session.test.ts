@@ -1,6 +1,6 @@
 import t from 'tap'
-import { FetcherSession } from '../../../../src/broker/replication/fetcher-session.js'
-import { ErrorCode } from '../../../../src/protocol/errors.js'
+import { FetcherSession } from '../../../../src/broker/replication/fetcher-session.ts'
+import { ErrorCode } from '../../../../src/protocol/errors.ts'
 
 const TOPIC_ID = 'ESIzRFVmd4iZqrvM3e7_EA'
 

@@ -1,19 +1,19 @@
 import t from 'tap'
-import { emptyPartition } from '../../../../src/broker/fetch/fetch-partition.js'
-import { ElectionHistory } from '../../../../src/broker/replication/election-history.js'
+import { emptyPartition } from '../../../../src/broker/fetch/fetch-partition.ts'
+import { ElectionHistory } from '../../../../src/broker/replication/election-history.ts'
 import {
   type FetchPosition,
   FollowedPartition,
   type LeaderResponse,
-} from '../../../../src/broker/replication/followed-partition.js'
-import { TruncationGuard } from '../../../../src/broker/replication/truncation-guard.js'
-import { silentLogger } from '../../../../src/env/logger.js'
-import { ErrorCode } from '../../../../src/protocol/errors.js'
-import { setBaseOffset, setPartitionLeaderEpoch } from '../../../../src/protocol/records/batch.js'
-import { assertMatch } from '../../../support/assert-match.js'
-import { batchOf } from '../../../support/storage/storage-fixture.js'
-import type { Teardown } from '../../../support/teardown.js'
-import { ReplicaCluster } from './replica-cluster.js'
+} from '../../../../src/broker/replication/followed-partition.ts'
+import { TruncationGuard } from '../../../../src/broker/replication/truncation-guard.ts'
+import { silentLogger } from '../../../../src/env/logger.ts'
+import { ErrorCode } from '../../../../src/protocol/errors.ts'
+import { setBaseOffset, setPartitionLeaderEpoch } from '../../../../src/protocol/records/batch.ts'
+import { assertMatch } from '../../../support/assert-match.ts'
+import { batchOf } from '../../../support/storage/storage-fixture.ts'
+import type { Teardown } from '../../../support/teardown.ts'
+import { ReplicaCluster } from './replica-cluster.ts'
 
 /** Creates an isolated follower whose leader responses the test supplies. */
 async function followerFor(t: Teardown) {

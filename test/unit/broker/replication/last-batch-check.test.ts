@@ -1,15 +1,15 @@
 import t from 'tap'
-import { hasOtherLastBatch } from '../../../../src/broker/replication/last-batch-check.js'
-import { setPartitionLeaderEpoch } from '../../../../src/protocol/records/batch.js'
-import { buildBatch } from '../../../../src/protocol/records/builder.js'
-import { completed } from '../../../../src/util/completed.js'
+import { hasOtherLastBatch } from '../../../../src/broker/replication/last-batch-check.ts'
+import { setPartitionLeaderEpoch } from '../../../../src/protocol/records/batch.ts'
+import { buildBatch } from '../../../../src/protocol/records/builder.ts'
+import { completed } from '../../../../src/util/completed.ts'
 import {
   logConfig,
   managerOptions,
   START_MS,
   startManager,
   TOPIC_ID,
-} from '../../../support/storage/storage-fixture.js'
+} from '../../../support/storage/storage-fixture.ts'
 
 function tombstone(
   fields: { timestamp?: number; deleteHorizonMs?: number; producerId?: number } = {},

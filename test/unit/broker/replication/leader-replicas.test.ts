@@ -2,10 +2,10 @@ import t from 'tap'
 import {
   type IsrChange,
   LeaderReplicas,
-} from '../../../../src/broker/replication/leader-replicas.js'
-import type { BrokerRegistration } from '../../../../src/metadata/cluster.js'
-import type { PartitionImage } from '../../../../src/metadata/topic.js'
-import { ErrorCode } from '../../../../src/protocol/errors.js'
+} from '../../../../src/broker/replication/leader-replicas.ts'
+import type { BrokerRegistration } from '../../../../src/metadata/cluster.ts'
+import type { PartitionImage } from '../../../../src/metadata/topic.ts'
+import { ErrorCode } from '../../../../src/protocol/errors.ts'
 
 const MAX_LAG_MS = 30_000
 const IMAGE: PartitionImage = {

@@ -1,13 +1,13 @@
 // A follower's handling of partition errors and empty responses from a scripted leader.
 import t from 'tap'
-import { emptyPartition } from '../../../../src/broker/fetch/fetch-partition.js'
-import type { SessionRequest } from '../../../../src/broker/replication/fetcher-session.js'
-import { ReplicaFetchers } from '../../../../src/broker/replication/replica-fetchers.js'
-import type { NodeClients } from '../../../../src/client/node-clients.js'
-import { silentLogger } from '../../../../src/env/logger.js'
-import { ErrorCode } from '../../../../src/protocol/errors.js'
-import type { Teardown } from '../../../support/teardown.js'
-import { ReplicaCluster, TOPIC_ID } from './replica-cluster.js'
+import { emptyPartition } from '../../../../src/broker/fetch/fetch-partition.ts'
+import type { SessionRequest } from '../../../../src/broker/replication/fetcher-session.ts'
+import { ReplicaFetchers } from '../../../../src/broker/replication/replica-fetchers.ts'
+import type { NodeClients } from '../../../../src/client/node-clients.ts'
+import { silentLogger } from '../../../../src/env/logger.ts'
+import { ErrorCode } from '../../../../src/protocol/errors.ts'
+import type { Teardown } from '../../../support/teardown.ts'
+import { ReplicaCluster, TOPIC_ID } from './replica-cluster.ts'
 
 const RESPONSE_MS = 10
 const BACKOFF_MS = 1000

@@ -1,5 +1,5 @@
 import t from 'tap'
-import { LogBytes } from '../../../../src/broker/partition.js'
+import { LogBytes } from '../../../../src/broker/partition.ts'
 
 t.test('bytes are committed with the high watermark', async (t) => {
   const bytes = new LogBytes()

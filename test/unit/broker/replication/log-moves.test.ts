@@ -1,20 +1,20 @@
 import t from 'tap'
-import { alterReplicaLogDirs } from '../../../../src/broker/api/alter-replica-log-dirs.js'
-import { describeLogDirs } from '../../../../src/broker/api/describe-log-dirs.js'
-import { produce } from '../../../../src/broker/api/produce.js'
-import type { DirectoryAssignment } from '../../../../src/broker/cluster/directory-assignments.js'
-import { PartitionCoordinatorLog } from '../../../../src/broker/partition-coordinator-log.js'
-import { DiskError, type DiskFile } from '../../../../src/env/disk/disk.js'
-import { MemoryDisk } from '../../../../src/env/disk/memory-disk.js'
-import { ConfigResourceType } from '../../../../src/metadata/config/resource.js'
-import { DirectoryId } from '../../../../src/metadata/partition-record.js'
-import { ErrorCode } from '../../../../src/protocol/errors.js'
-import { setBaseOffset, setPartitionLeaderEpoch } from '../../../../src/protocol/records/batch.js'
-import { assertMatch } from '../../../support/assert-match.js'
-import { type Body, DataPlane } from '../../../support/broker/data-plane-fixture.js'
-import { batchOf } from '../../../support/broker/fetch-fixture.js'
-import { MEGABYTE, namesIn, valuesOf } from '../../../support/storage/storage-fixture.js'
-import type { Teardown } from '../../../support/teardown.js'
+import { alterReplicaLogDirs } from '../../../../src/broker/api/alter-replica-log-dirs.ts'
+import { describeLogDirs } from '../../../../src/broker/api/describe-log-dirs.ts'
+import { produce } from '../../../../src/broker/api/produce.ts'
+import type { DirectoryAssignment } from '../../../../src/broker/cluster/directory-assignments.ts'
+import { PartitionCoordinatorLog } from '../../../../src/broker/partition-coordinator-log.ts'
+import { DiskError, type DiskFile } from '../../../../src/env/disk/disk.ts'
+import { MemoryDisk } from '../../../../src/env/disk/memory-disk.ts'
+import { ConfigResourceType } from '../../../../src/metadata/config/resource.ts'
+import { DirectoryId } from '../../../../src/metadata/partition-record.ts'
+import { ErrorCode } from '../../../../src/protocol/errors.ts'
+import { setBaseOffset, setPartitionLeaderEpoch } from '../../../../src/protocol/records/batch.ts'
+import { assertMatch } from '../../../support/assert-match.ts'
+import { type Body, DataPlane } from '../../../support/broker/data-plane-fixture.ts'
+import { batchOf } from '../../../support/broker/fetch-fixture.ts'
+import { MEGABYTE, namesIn, valuesOf } from '../../../support/storage/storage-fixture.ts'
+import type { Teardown } from '../../../support/teardown.ts'
 
 const DIRECTORIES = ['/a', '/b']
 const settled = (): Promise<void> => new Promise((resolve) => setImmediate(resolve))
@@ -39,8 +39,10 @@ class FailingDisk extends MemoryDisk {
 class TestController {
   #waiting: DirectoryAssignment[] = []
   #isPaused = false
+  private readonly plane: DataPlane
 
-  constructor(private readonly plane: DataPlane) {
+  constructor(plane: DataPlane) {
+    this.plane = plane
     plane.onPlaced = (placed) => {
       this.#waiting.push(placed)
       setImmediate(() => this.#applyAssignments())

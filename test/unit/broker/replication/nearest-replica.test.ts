@@ -1,9 +1,9 @@
 import t from 'tap'
-import { fetch } from '../../../../src/broker/api/fetch.js'
-import { RACK_AWARE_SELECTOR } from '../../../../src/broker/replication/nearest-replica.js'
-import { type Body, DataPlane, NODE_ID } from '../../../support/broker/data-plane-fixture.js'
-import { batchOf, bodyOf, VERSION, valuesIn } from '../../../support/broker/fetch-fixture.js'
-import type { Teardown } from '../../../support/teardown.js'
+import { fetch } from '../../../../src/broker/api/fetch.ts'
+import { RACK_AWARE_SELECTOR } from '../../../../src/broker/replication/nearest-replica.ts'
+import { type Body, DataPlane, NODE_ID } from '../../../support/broker/data-plane-fixture.ts'
+import { batchOf, bodyOf, VERSION, valuesIn } from '../../../support/broker/fetch-fixture.ts'
+import type { Teardown } from '../../../support/teardown.ts'
 
 /** The epoch with which the fixture registers all brokers. */
 const BROKER_EPOCH = 5

@@ -1,15 +1,15 @@
-import type { DiskCallback, DiskFile } from '../../../../src/env/disk/disk.js'
-import { MemoryDisk } from '../../../../src/env/disk/memory-disk.js'
-import type { Clock } from '../../../../src/env/time/clock.js'
-import { ConfigResourceType } from '../../../../src/metadata/config/resource.js'
-import { MetadataState } from '../../../../src/metadata/metadata-state.js'
-import { DirectoryId, NO_LEADER_CHANGE } from '../../../../src/metadata/partition-record.js'
-import type { MetadataRecord } from '../../../../src/metadata/record.js'
-import { FEATURES, isrController } from '../../../support/broker/replication/isr-controller.js'
-import { configOf, TestBroker } from '../../../support/broker/replication/test-broker.js'
-import { MEGABYTE, managerOptions, startManager } from '../../../support/storage/storage-fixture.js'
-import type { Teardown } from '../../../support/teardown.js'
-import { VirtualWorld } from '../../../support/virtual-world.js'
+import type { DiskCallback, DiskFile } from '../../../../src/env/disk/disk.ts'
+import { MemoryDisk } from '../../../../src/env/disk/memory-disk.ts'
+import type { Clock } from '../../../../src/env/time/clock.ts'
+import { ConfigResourceType } from '../../../../src/metadata/config/resource.ts'
+import { MetadataState } from '../../../../src/metadata/metadata-state.ts'
+import { DirectoryId, NO_LEADER_CHANGE } from '../../../../src/metadata/partition-record.ts'
+import type { MetadataRecord } from '../../../../src/metadata/record.ts'
+import { FEATURES, isrController } from '../../../support/broker/replication/isr-controller.ts'
+import { configOf, TestBroker } from '../../../support/broker/replication/test-broker.ts'
+import { MEGABYTE, managerOptions, startManager } from '../../../support/storage/storage-fixture.ts'
+import type { Teardown } from '../../../support/teardown.ts'
+import { VirtualWorld } from '../../../support/virtual-world.ts'
 
 const { UNASSIGNED } = DirectoryId
 const LISTENER = 'PLAINTEXT'
@@ -22,8 +22,11 @@ const epochOf = (nodeId: number): number => 100 + nodeId
 
 /** A disk with slow writes, during which elections and network partitions can happen. */
 class SlowDisk extends MemoryDisk {
-  constructor(private readonly clock: Clock) {
+  private readonly clock: Clock
+
+  constructor(clock: Clock) {
     super(64 * MEGABYTE)
+    this.clock = clock
   }
 
   override open(path: string, options?: { readonly create?: boolean }): DiskFile {

@@ -2,12 +2,12 @@ import t from 'tap'
 import {
   ReplicationQuota,
   ThrottledReplicas,
-} from '../../../../src/broker/replication/replication-quota.js'
-import { ConfigResourceType } from '../../../../src/metadata/config/resource.js'
-import type { TestBroker } from '../../../support/broker/replication/test-broker.js'
-import { ManualClock } from '../../../support/storage/storage-fixture.js'
-import type { Teardown } from '../../../support/teardown.js'
-import { ReplicaCluster } from './replica-cluster.js'
+} from '../../../../src/broker/replication/replication-quota.ts'
+import { ConfigResourceType } from '../../../../src/metadata/config/resource.ts'
+import type { TestBroker } from '../../../support/broker/replication/test-broker.ts'
+import { ManualClock } from '../../../support/storage/storage-fixture.ts'
+import type { Teardown } from '../../../support/teardown.ts'
+import { ReplicaCluster } from './replica-cluster.ts'
 
 const { BROKER, TOPIC } = ConfigResourceType
 /** A value that fills one fetch response. */

@@ -1,8 +1,8 @@
 import t from 'tap'
-import type { Partition } from '../../../../src/broker/partition.js'
-import type { ElectionHistory } from '../../../../src/broker/replication/election-history.js'
-import { TruncationGuard } from '../../../../src/broker/replication/truncation-guard.js'
-import { silentLogger } from '../../../../src/env/logger.js'
+import type { Partition } from '../../../../src/broker/partition.ts'
+import type { ElectionHistory } from '../../../../src/broker/replication/election-history.ts'
+import { TruncationGuard } from '../../../../src/broker/replication/truncation-guard.ts'
+import { silentLogger } from '../../../../src/env/logger.ts'
 
 /** Truncates a committed log whose offset N has the epoch N, and returns the steps and the report. */
 async function truncate(compact: boolean, firstTrustedEpoch: number) {

@@ -2,11 +2,11 @@ import t from 'tap'
 import {
   DeadLetterQueue,
   type DeadLetterQueueOptions,
-} from '../../../../src/broker/share/dead-letter-queue.js'
-import { ErrorCode, errorName } from '../../../../src/protocol/errors.js'
-import { DataPlane } from '../../../support/broker/data-plane-fixture.js'
-import type { Teardown } from '../../../support/teardown.js'
-import { until } from '../../../support/until.js'
+} from '../../../../src/broker/share/dead-letter-queue.ts'
+import { ErrorCode, errorName } from '../../../../src/protocol/errors.ts'
+import { DataPlane } from '../../../support/broker/data-plane-fixture.ts'
+import type { Teardown } from '../../../support/teardown.ts'
+import { until } from '../../../support/until.ts'
 
 const TOPIC = 'dlq.jobs'
 

@@ -1,12 +1,12 @@
 import t from 'tap'
-import { DeadLetterQueue } from '../../../../src/broker/share/dead-letter-queue.js'
-import type { DeadLetters } from '../../../../src/broker/share/dead-letter-records.js'
-import { AcknowledgeType } from '../../../../src/broker/share/in-flight-records.js'
-import { RecordState } from '../../../../src/broker/share/run-list.js'
-import { assertMatch } from '../../../support/assert-match.js'
-import { DataPlane } from '../../../support/broker/data-plane-fixture.js'
-import { until } from '../../../support/until.js'
-import { acks, acquire, batchesFrom, SETTINGS, shareFixture } from './share-fixture.js'
+import { DeadLetterQueue } from '../../../../src/broker/share/dead-letter-queue.ts'
+import type { DeadLetters } from '../../../../src/broker/share/dead-letter-records.ts'
+import { AcknowledgeType } from '../../../../src/broker/share/in-flight-records.ts'
+import { RecordState } from '../../../../src/broker/share/run-list.ts'
+import { assertMatch } from '../../../support/assert-match.ts'
+import { DataPlane } from '../../../support/broker/data-plane-fixture.ts'
+import { until } from '../../../support/until.ts'
+import { acks, acquire, batchesFrom, SETTINGS, shareFixture } from './share-fixture.ts'
 
 const { ACCEPT, REJECT } = AcknowledgeType
 const { ACKNOWLEDGED, ARCHIVED, ARCHIVING } = RecordState

@@ -2,15 +2,15 @@ import t from 'tap'
 import {
   RETRY_TIMEOUT_MS,
   ShareCoordinators,
-} from '../../../../src/broker/share/share-coordinators.js'
-import { silentLogger } from '../../../../src/env/logger.js'
-import { NetworkError } from '../../../../src/env/net/network.js'
-import { ErrorCode } from '../../../../src/protocol/errors.js'
-import { assertMatch } from '../../../support/assert-match.js'
-import { ManualClock } from '../../../support/storage/storage-fixture.js'
-import { settle, TrackedRequest } from '../../coordinator/tracked-request.js'
-import { ClusterMetadata } from '../cluster-metadata.js'
-import { FakeBrokers } from '../fake-brokers.js'
+} from '../../../../src/broker/share/share-coordinators.ts'
+import { silentLogger } from '../../../../src/env/logger.ts'
+import { NetworkError } from '../../../../src/env/net/network.ts'
+import { ErrorCode } from '../../../../src/protocol/errors.ts'
+import { assertMatch } from '../../../support/assert-match.ts'
+import { ManualClock } from '../../../support/storage/storage-fixture.ts'
+import { settle, TrackedRequest } from '../../coordinator/tracked-request.ts'
+import { ClusterMetadata } from '../cluster-metadata.ts'
+import { FakeBrokers } from '../fake-brokers.ts'
 
 interface Request {
   readonly groupId: string

@@ -1,17 +1,17 @@
-import { shareAcknowledge } from '../../../../src/broker/api/share-acknowledge.js'
-import { shareFetch } from '../../../../src/broker/api/share-fetch.js'
-import { SharePartitions } from '../../../../src/broker/share/share-partitions.js'
-import { ShareSessions } from '../../../../src/broker/share/share-sessions.js'
+import { shareAcknowledge } from '../../../../src/broker/api/share-acknowledge.ts'
+import { shareFetch } from '../../../../src/broker/api/share-fetch.ts'
+import { SharePartitions } from '../../../../src/broker/share/share-partitions.ts'
+import { ShareSessions } from '../../../../src/broker/share/share-sessions.ts'
 import type {
   ShareStateToRead,
   ShareStateToWrite,
-} from '../../../../src/coordinator/share/persister.js'
-import { ConfigResourceType } from '../../../../src/metadata/config/resource.js'
-import type { Peer } from '../../../../src/network/handler.js'
-import { type Body, DataPlane, newPeer } from '../../../support/broker/data-plane-fixture.js'
-import { valuesIn } from '../../../support/broker/fetch-fixture.js'
-import type { Teardown } from '../../../support/teardown.js'
-import { MemoryPersister } from './share-fixture.js'
+} from '../../../../src/coordinator/share/persister.ts'
+import { ConfigResourceType } from '../../../../src/metadata/config/resource.ts'
+import type { Peer } from '../../../../src/network/handler.ts'
+import { type Body, DataPlane, newPeer } from '../../../support/broker/data-plane-fixture.ts'
+import { valuesIn } from '../../../support/broker/fetch-fixture.ts'
+import type { Teardown } from '../../../support/teardown.ts'
+import { MemoryPersister } from './share-fixture.ts'
 
 const VERSION = 2
 export const GROUP = 'sharers'
@@ -42,11 +42,13 @@ class MemoryPersisters {
 export class Member {
   epoch = 0
   readonly peer: Peer = newPeer()
+  private readonly fixture: ShareFetchFixture
+  readonly memberId: string
 
-  constructor(
-    private readonly fixture: ShareFetchFixture,
-    readonly memberId: string,
-  ) {}
+  constructor(fixture: ShareFetchFixture, memberId: string) {
+    this.fixture = fixture
+    this.memberId = memberId
+  }
 
   /** Sends a ShareFetch request. */
   async fetch(topics: readonly object[] = [], more: object = {}): Promise<Body> {
@@ -100,8 +102,10 @@ export class ShareFetchFixture {
   readonly fetch
   readonly acknowledge
   maxSessions = 10
+  readonly plane: DataPlane
 
-  private constructor(readonly plane: DataPlane) {
+  private constructor(plane: DataPlane) {
+    this.plane = plane
     const { replicas, metadata, config, clocks, authorizer, disk, logger } = plane
     const { persister, shareSessions } = this
     const deadLetters = { write: async () => true, close: () => {} }

@@ -1,15 +1,15 @@
 import t from 'tap'
-import { ErrorCode } from '../../../../src/protocol/errors.js'
-import { buildBatch } from '../../../../src/protocol/records/builder.js'
+import { ErrorCode } from '../../../../src/protocol/errors.ts'
+import { buildBatch } from '../../../../src/protocol/records/builder.ts'
 import {
   buildEndTxnMarker,
   ControlRecordType,
-} from '../../../../src/protocol/records/control-records.js'
-import type { PartitionLog } from '../../../../src/storage/log/partition-log.js'
-import { assertMatch } from '../../../support/assert-match.js'
-import { batchOf } from '../../../support/broker/fetch-fixture.js'
-import { settle } from '../../coordinator/tracked-request.js'
-import { GROUP, partitionRequest, ShareFetchFixture, summary } from './share-fetch-fixture.js'
+} from '../../../../src/protocol/records/control-records.ts'
+import type { PartitionLog } from '../../../../src/storage/log/partition-log.ts'
+import { assertMatch } from '../../../support/assert-match.ts'
+import { batchOf } from '../../../support/broker/fetch-fixture.ts'
+import { settle } from '../../coordinator/tracked-request.ts'
+import { GROUP, partitionRequest, ShareFetchFixture, summary } from './share-fetch-fixture.ts'
 
 const ACCEPT = 1
 const RELEASE = 2

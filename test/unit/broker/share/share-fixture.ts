@@ -1,18 +1,18 @@
-import type { AcquiredRecords } from '../../../../src/broker/share/acquisition.js'
-import type { OffsetRange } from '../../../../src/broker/share/run-list.js'
+import type { AcquiredRecords } from '../../../../src/broker/share/acquisition.ts'
+import type { OffsetRange } from '../../../../src/broker/share/run-list.ts'
 import {
   type AcquireRequest,
   SharePartition,
   type SharePartitionOptions,
-} from '../../../../src/broker/share/share-partition.js'
+} from '../../../../src/broker/share/share-partition.ts'
 import type {
   SharePersister,
   ShareStateBatch,
   ShareStateToRead,
   ShareStateToWrite,
-} from '../../../../src/coordinator/share/persister.js'
-import { ErrorCode } from '../../../../src/protocol/errors.js'
-import { ManualClock } from '../../../support/storage/storage-fixture.js'
+} from '../../../../src/coordinator/share/persister.ts'
+import { ErrorCode } from '../../../../src/protocol/errors.ts'
+import { ManualClock } from '../../../support/storage/storage-fixture.ts'
 
 export const TOPIC_ID = 'AAAAAAAAAAAAAAAAAAAAAQ'
 

@@ -1,9 +1,9 @@
 import t from 'tap'
-import { DynamicBrokerConfig } from '../../../../src/broker/config/dynamic-broker-config.js'
-import { ShareGroupSettings } from '../../../../src/broker/share/share-group-settings.js'
-import { silentLogger } from '../../../../src/env/logger.js'
-import { singleNodeProperties } from '../../../../src/metadata/config/defaults.js'
-import type { MetadataImage } from '../../../../src/metadata/image.js'
+import { DynamicBrokerConfig } from '../../../../src/broker/config/dynamic-broker-config.ts'
+import { ShareGroupSettings } from '../../../../src/broker/share/share-group-settings.ts'
+import { silentLogger } from '../../../../src/env/logger.ts'
+import { singleNodeProperties } from '../../../../src/metadata/config/defaults.ts'
+import type { MetadataImage } from '../../../../src/metadata/image.ts'
 
 function settingsWith(name: string, value: string): ShareGroupSettings {
   const image: Pick<MetadataImage, 'configs'> = { configs: () => new Map([[name, value]]) }

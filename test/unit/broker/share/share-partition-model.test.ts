@@ -1,10 +1,10 @@
 import t from 'tap'
-import { AcknowledgeType } from '../../../../src/broker/share/in-flight-records.js'
-import type { OffsetRange } from '../../../../src/broker/share/run-list.js'
-import { type Random, seededRandom } from '../../../../src/env/random.js'
-import { ErrorCode } from '../../../../src/protocol/errors.js'
-import { ManualClock } from '../../../support/storage/storage-fixture.js'
-import { type Fixture, MemoryPersister, SETTINGS, shareFixture } from './share-fixture.js'
+import { AcknowledgeType } from '../../../../src/broker/share/in-flight-records.ts'
+import type { OffsetRange } from '../../../../src/broker/share/run-list.ts'
+import { type Random, seededRandom } from '../../../../src/env/random.ts'
+import { ErrorCode } from '../../../../src/protocol/errors.ts'
+import { ManualClock } from '../../../support/storage/storage-fixture.ts'
+import { type Fixture, MemoryPersister, SETTINGS, shareFixture } from './share-fixture.ts'
 
 const RUNS = 60
 const STEPS = 120
@@ -32,8 +32,11 @@ class History {
   /** The offsets whose acceptance or rejection was confirmed. */
   readonly done = new Set<number>()
   readonly delivered = new Set<number>()
+  private readonly maxDeliveryCount: number
 
-  constructor(private readonly maxDeliveryCount: number) {}
+  constructor(maxDeliveryCount: number) {
+    this.maxDeliveryCount = maxDeliveryCount
+  }
 
   deliver(offset: number, count: number, memberId: string, nowMs: number): void {
     const holder = this.held.get(offset)
@@ -60,8 +63,10 @@ class Run {
   #release = (): void => {}
   /** The acknowledgements in flight. */
   readonly #waiting: Promise<void>[] = []
+  private readonly random: Random
 
-  constructor(private readonly random: Random) {
+  constructor(random: Random) {
+    this.random = random
     const maxDeliveryCount = 2 + random.int(5)
     const maxRecordLocks = 5 + random.int(40)
     this.settings = { ...SETTINGS, maxDeliveryCount, maxRecordLocks, recordLockMs: LOCK_MS }

@@ -1,8 +1,8 @@
 import t from 'tap'
-import { AcknowledgeType } from '../../../../src/broker/share/in-flight-records.js'
-import { ErrorCode } from '../../../../src/protocol/errors.js'
-import { assertMatch } from '../../../support/assert-match.js'
-import { acks, acquire, batchesFrom, SETTINGS, shareFixture } from './share-fixture.js'
+import { AcknowledgeType } from '../../../../src/broker/share/in-flight-records.ts'
+import { ErrorCode } from '../../../../src/protocol/errors.ts'
+import { assertMatch } from '../../../support/assert-match.ts'
+import { acks, acquire, batchesFrom, SETTINGS, shareFixture } from './share-fixture.ts'
 
 const { ACCEPT, GAP, REJECT, RELEASE, RENEW } = AcknowledgeType
 

@@ -1,9 +1,9 @@
 import t from 'tap'
-import { ErrorCode } from '../../../../src/protocol/errors.js'
-import { NODE_ID } from '../../../support/broker/data-plane-fixture.js'
-import { batchOf } from '../../../support/broker/fetch-fixture.js'
-import type { Teardown } from '../../../support/teardown.js'
-import { partitionRequest, ShareFetchFixture, summary } from './share-fetch-fixture.js'
+import { ErrorCode } from '../../../../src/protocol/errors.ts'
+import { NODE_ID } from '../../../support/broker/data-plane-fixture.ts'
+import { batchOf } from '../../../support/broker/fetch-fixture.ts'
+import type { Teardown } from '../../../support/teardown.ts'
+import { partitionRequest, ShareFetchFixture, summary } from './share-fetch-fixture.ts'
 
 const ACCEPT = 1
 

@@ -1,9 +1,9 @@
 import t from 'tap'
-import { AcknowledgeType } from '../../../../src/broker/share/in-flight-records.js'
-import { Admin } from '../../../../src/tools/admin/admin.js'
-import { BrokerParts } from '../../../../src/tools/embedded/nodes/broker-parts.js'
-import { assertMatch } from '../../../support/assert-match.js'
-import { acks, acquire, batchesFrom } from './share-fixture.js'
+import { AcknowledgeType } from '../../../../src/broker/share/in-flight-records.ts'
+import { Admin } from '../../../../src/tools/admin/admin.ts'
+import { BrokerParts } from '../../../../src/tools/embedded/nodes/broker-parts.ts'
+import { assertMatch } from '../../../support/assert-match.ts'
+import { acks, acquire, batchesFrom } from './share-fixture.ts'
 
 t.test('the share coordinator persists the progress of a group', async (t) => {
   const parts = await BrokerParts.create({})

@@ -1,14 +1,14 @@
 import t from 'tap'
-import { MarkerRouter } from '../../../../src/broker/transactions/marker-router.js'
+import { MarkerRouter } from '../../../../src/broker/transactions/marker-router.ts'
 import type {
   TransactionMarker,
   WrittenMarker,
-} from '../../../../src/coordinator/transaction/transaction-services.js'
-import { silentLogger } from '../../../../src/env/logger.js'
-import { NetworkError } from '../../../../src/env/net/network.js'
-import { ErrorCode } from '../../../../src/protocol/errors.js'
-import { ClusterMetadata } from '../cluster-metadata.js'
-import { FakeBrokers } from '../fake-brokers.js'
+} from '../../../../src/coordinator/transaction/transaction-services.ts'
+import { silentLogger } from '../../../../src/env/logger.ts'
+import { NetworkError } from '../../../../src/env/net/network.ts'
+import { ErrorCode } from '../../../../src/protocol/errors.ts'
+import { ClusterMetadata } from '../cluster-metadata.ts'
+import { FakeBrokers } from '../fake-brokers.ts'
 
 interface Markers {
   readonly markers: readonly TransactionMarker[]

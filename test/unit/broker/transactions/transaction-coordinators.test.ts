@@ -1,17 +1,17 @@
 import t from 'tap'
-import { TransactionCoordinators } from '../../../../src/broker/transactions/transaction-coordinators.js'
-import type { TransactionToAddTo } from '../../../../src/coordinator/transaction/added-partitions.js'
-import { silentLogger } from '../../../../src/env/logger.js'
-import { NetworkError } from '../../../../src/env/net/network.js'
-import type { Input } from '../../../../src/protocol/codec/index.js'
-import { ErrorCode } from '../../../../src/protocol/errors.js'
+import { TransactionCoordinators } from '../../../../src/broker/transactions/transaction-coordinators.ts'
+import type { TransactionToAddTo } from '../../../../src/coordinator/transaction/added-partitions.ts'
+import { silentLogger } from '../../../../src/env/logger.ts'
+import { NetworkError } from '../../../../src/env/net/network.ts'
+import type { Input } from '../../../../src/protocol/codec/index.ts'
+import { ErrorCode } from '../../../../src/protocol/errors.ts'
 import type {
   AddPartitionsToTxnRequest,
   AddPartitionsToTxnResponse,
-} from '../../../../src/protocol/schema/add-partitions-to-txn.js'
-import { assertMatch } from '../../../support/assert-match.js'
-import { ClusterMetadata, registered } from '../cluster-metadata.js'
-import { FakeBrokers } from '../fake-brokers.js'
+} from '../../../../src/protocol/schema/add-partitions-to-txn.ts'
+import { assertMatch } from '../../../support/assert-match.ts'
+import { ClusterMetadata, registered } from '../cluster-metadata.ts'
+import { FakeBrokers } from '../fake-brokers.ts'
 
 type TxnResponse = Input<typeof AddPartitionsToTxnResponse>
 

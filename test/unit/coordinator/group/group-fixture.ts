@@ -1,24 +1,24 @@
 import type {
   GroupCoordinatorConfig,
   ModernGroupConfig,
-} from '../../../../src/coordinator/group/group-config.js'
-import { GroupCoordinator } from '../../../../src/coordinator/group/group-coordinator.js'
-import type { GroupMetadata } from '../../../../src/coordinator/group/group-metadata.js'
-import type { MemberPeer } from '../../../../src/coordinator/group/member-connections.js'
-import { silentLogger } from '../../../../src/env/logger.js'
-import { seededRandom } from '../../../../src/env/random.js'
-import { inlineExecutor } from '../../../../src/env/threads/executor.js'
-import { encodeToBuffer, type Input, ZERO_UUID } from '../../../../src/protocol/codec/index.js'
-import { ConsumerProtocolSubscription } from '../../../../src/protocol/schema/consumer-protocol.js'
+} from '../../../../src/coordinator/group/group-config.ts'
+import { GroupCoordinator } from '../../../../src/coordinator/group/group-coordinator.ts'
+import type { GroupMetadata } from '../../../../src/coordinator/group/group-metadata.ts'
+import type { MemberPeer } from '../../../../src/coordinator/group/member-connections.ts'
+import { silentLogger } from '../../../../src/env/logger.ts'
+import { seededRandom } from '../../../../src/env/random.ts'
+import { inlineExecutor } from '../../../../src/env/threads/executor.ts'
+import { encodeToBuffer, type Input, ZERO_UUID } from '../../../../src/protocol/codec/index.ts'
+import { ConsumerProtocolSubscription } from '../../../../src/protocol/schema/consumer-protocol.ts'
 import type {
   JoinGroupRequest,
   JoinGroupResponse,
-} from '../../../../src/protocol/schema/join-group.js'
-import type { SyncGroupResponse } from '../../../../src/protocol/schema/sync-group.js'
-import { ManualClock } from '../../../support/storage/storage-fixture.js'
-import { MemoryCoordinatorLog } from '../runtime/memory-coordinator-log.js'
-import { settle, TrackedRequest } from '../tracked-request.js'
-import { TestShareStates } from './share/test-share-states.js'
+} from '../../../../src/protocol/schema/join-group.ts'
+import type { SyncGroupResponse } from '../../../../src/protocol/schema/sync-group.ts'
+import { ManualClock } from '../../../support/storage/storage-fixture.ts'
+import { MemoryCoordinatorLog } from '../runtime/memory-coordinator-log.ts'
+import { settle, TrackedRequest } from '../tracked-request.ts'
+import { TestShareStates } from './share/test-share-states.ts'
 
 /** The metadata of a cluster without topics. */
 export const NO_METADATA: GroupMetadata = {
@@ -113,15 +113,17 @@ export class TestGroups {
   readonly logged: unknown[] = []
   /** The share coordinator state, which can outlive this coordinator. */
   readonly shareStates: TestShareStates
+  readonly log
 
   /** @param elapsedMs the time by which the logical clock advances before loading */
   constructor(
     config: Partial<GroupCoordinatorConfig> = {},
-    readonly log = new MemoryCoordinatorLog(),
+    log = new MemoryCoordinatorLog(),
     metadata: GroupMetadata = NO_METADATA,
     shareStates = new TestShareStates(),
     elapsedMs = 0,
   ) {
+    this.log = log
     this.logical.advance(elapsedMs)
     this.shareStates = shareStates
     this.coordinator = new GroupCoordinator({

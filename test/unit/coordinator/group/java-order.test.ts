@@ -2,12 +2,12 @@ import t from 'tap'
 import {
   preferredAssignor,
   preferredAssignorAfter,
-} from '../../../../src/coordinator/group/consumer/assignors.js'
-import { ConsumerGroup } from '../../../../src/coordinator/group/consumer/consumer-group.js'
-import { newMember } from '../../../../src/coordinator/group/consumer/consumer-group-member.js'
-import { GroupStore } from '../../../../src/coordinator/group/group-store.js'
-import { partitionsInOrder } from '../../../../src/coordinator/group/offsets-topic.js'
-import { inTimelineOrder, javaHashCode } from '../../../../src/protocol/java/hash.js'
+} from '../../../../src/coordinator/group/consumer/assignors.ts'
+import { ConsumerGroup } from '../../../../src/coordinator/group/consumer/consumer-group.ts'
+import { newMember } from '../../../../src/coordinator/group/consumer/consumer-group-member.ts'
+import { GroupStore } from '../../../../src/coordinator/group/group-store.ts'
+import { partitionsInOrder } from '../../../../src/coordinator/group/offsets-topic.ts'
+import { inTimelineOrder, javaHashCode } from '../../../../src/protocol/java/hash.ts'
 
 /** The expected orders in this file were observed on Apache Kafka 4.3.1. */
 

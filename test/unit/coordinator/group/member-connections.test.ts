@@ -1,7 +1,7 @@
 import t from 'tap'
-import { ErrorCode } from '../../../../src/protocol/errors.js'
-import { settle } from '../tracked-request.js'
-import { type Member, memberOf, TestGroups } from './group-fixture.js'
+import { ErrorCode } from '../../../../src/protocol/errors.ts'
+import { settle } from '../tracked-request.ts'
+import { type Member, memberOf, TestGroups } from './group-fixture.ts'
 
 const TIMEOUT_MS = 200
 const FAST = { disconnectedMemberTimeoutMs: TIMEOUT_MS, groupInitialRebalanceDelayMs: 0 }

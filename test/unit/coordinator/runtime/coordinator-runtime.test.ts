@@ -1,26 +1,26 @@
 import t from 'tap'
-import { groupTombstone, offsetTombstone } from '../../../../src/coordinator/group/group-records.js'
+import { groupTombstone, offsetTombstone } from '../../../../src/coordinator/group/group-records.ts'
 import {
   MAX_UNCOMMITTED_RECORDS,
   MAX_WAITING_FOR_COMMIT,
-} from '../../../../src/coordinator/runtime/partition-coordinator.js'
+} from '../../../../src/coordinator/runtime/partition-coordinator.ts'
 import {
   type CoordinatorRecord,
   encodeCoordinatorRecords,
-} from '../../../../src/coordinator/runtime/record.js'
-import { EMPTY_OUTCOME } from '../../../../src/coordinator/runtime/state-machine.js'
-import { silentLogger } from '../../../../src/env/logger.js'
-import { ErrorCode, KafkaError } from '../../../../src/protocol/errors.js'
-import { groupRecords } from '../../../../src/protocol/record-types.js'
+} from '../../../../src/coordinator/runtime/record.ts'
+import { EMPTY_OUTCOME } from '../../../../src/coordinator/runtime/state-machine.ts'
+import { silentLogger } from '../../../../src/env/logger.ts'
+import { ErrorCode, KafkaError } from '../../../../src/protocol/errors.ts'
+import { groupRecords } from '../../../../src/protocol/record-types.ts'
 import {
   buildBatch,
   buildEndTxnMarker,
   ControlRecordType,
-} from '../../../../src/protocol/records/index.js'
-import { assertMatch } from '../../../support/assert-match.js'
-import { settle, TrackedRequest } from '../tracked-request.js'
-import { COMMIT_TIMEOUT_MS, startJournal as start } from './journal.js'
-import { MemoryCoordinatorLog } from './memory-coordinator-log.js'
+} from '../../../../src/protocol/records/index.ts'
+import { assertMatch } from '../../../support/assert-match.ts'
+import { settle, TrackedRequest } from '../tracked-request.ts'
+import { COMMIT_TIMEOUT_MS, startJournal as start } from './journal.ts'
+import { MemoryCoordinatorLog } from './memory-coordinator-log.ts'
 
 const timer = (name: string) => ({ kind: 'journal', name, key: 'k' })
 

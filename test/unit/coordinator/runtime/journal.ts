@@ -1,20 +1,20 @@
-import { groupTombstone } from '../../../../src/coordinator/group/group-records.js'
-import { CoordinatorRuntime } from '../../../../src/coordinator/runtime/coordinator-runtime.js'
-import type { CoordinatorRecord } from '../../../../src/coordinator/runtime/record.js'
+import { groupTombstone } from '../../../../src/coordinator/group/group-records.ts'
+import { CoordinatorRuntime } from '../../../../src/coordinator/runtime/coordinator-runtime.ts'
+import type { CoordinatorRecord } from '../../../../src/coordinator/runtime/record.ts'
 import type {
   Outcome,
   RecordOrigin,
   StateMachine,
   StateMachineContext,
-} from '../../../../src/coordinator/runtime/state-machine.js'
-import { silentLogger } from '../../../../src/env/logger.js'
-import type { KafkaError } from '../../../../src/protocol/errors.js'
-import { groupRecords } from '../../../../src/protocol/record-types.js'
-import { CompressionType } from '../../../../src/protocol/records/index.js'
-import type { GroupMetadataKey } from '../../../../src/protocol/schema/group-records.js'
-import { ManualClock } from '../../../support/storage/storage-fixture.js'
-import { TrackedRequest } from '../tracked-request.js'
-import { MemoryCoordinatorLog } from './memory-coordinator-log.js'
+} from '../../../../src/coordinator/runtime/state-machine.ts'
+import { silentLogger } from '../../../../src/env/logger.ts'
+import type { KafkaError } from '../../../../src/protocol/errors.ts'
+import { groupRecords } from '../../../../src/protocol/record-types.ts'
+import { CompressionType } from '../../../../src/protocol/records/index.ts'
+import type { GroupMetadataKey } from '../../../../src/protocol/schema/group-records.ts'
+import { ManualClock } from '../../../support/storage/storage-fixture.ts'
+import { TrackedRequest } from '../tracked-request.ts'
+import { MemoryCoordinatorLog } from './memory-coordinator-log.ts'
 
 export const COMMIT_TIMEOUT_MS = 5000
 
@@ -23,7 +23,11 @@ export class Journal implements StateMachine {
   readonly lines: string[] = []
   /** The names of the committed records. */
   readonly committed: string[] = []
-  constructor(readonly context: StateMachineContext) {}
+  readonly context: StateMachineContext
+
+  constructor(context: StateMachineContext) {
+    this.context = context
+  }
 
   replay({ key }: CoordinatorRecord, { offset, producerId }: RecordOrigin): void {
     const owner = producerId === -1 ? '' : ` of ${producerId}`

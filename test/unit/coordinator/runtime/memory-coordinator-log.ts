@@ -1,18 +1,18 @@
 import type {
   CoordinatorAppendCallback,
   CoordinatorLog,
-} from '../../../../src/coordinator/runtime/coordinator-log.js'
+} from '../../../../src/coordinator/runtime/coordinator-log.ts'
 import {
   type CoordinatorRecord,
   type CoordinatorRecordTypes,
   decodeCoordinatorRecord,
-} from '../../../../src/coordinator/runtime/record.js'
-import type { TransactionalWriter } from '../../../../src/coordinator/runtime/transaction.js'
-import { ErrorCode, KafkaError } from '../../../../src/protocol/errors.js'
-import { groupRecords } from '../../../../src/protocol/record-types.js'
-import { nextOffset, recordsOf, setBaseOffset } from '../../../../src/protocol/records/index.js'
-import type { LogSlice, TransactionContext } from '../../../../src/storage/log/log.js'
-import type { VerificationGuard } from '../../../../src/storage/producer/transaction-verification.js'
+} from '../../../../src/coordinator/runtime/record.ts'
+import type { TransactionalWriter } from '../../../../src/coordinator/runtime/transaction.ts'
+import { ErrorCode, KafkaError } from '../../../../src/protocol/errors.ts'
+import { groupRecords } from '../../../../src/protocol/record-types.ts'
+import { nextOffset, recordsOf, setBaseOffset } from '../../../../src/protocol/records/index.ts'
+import type { LogSlice, TransactionContext } from '../../../../src/storage/log/log.ts'
+import type { VerificationGuard } from '../../../../src/storage/producer/transaction-verification.ts'
 
 /** An in-memory coordinator log whose appends can be delayed or fail. */
 export class MemoryCoordinatorLog implements CoordinatorLog {
@@ -40,9 +40,12 @@ export class MemoryCoordinatorLog implements CoordinatorLog {
   readonly #batches: Buffer[] = []
   readonly #inFlight: { readonly batch: Buffer; readonly done: CoordinatorAppendCallback }[] = []
   readonly #listeners = new Set<(highWatermark: number) => void>()
+  private readonly recordTypes: CoordinatorRecordTypes
 
   /** @param recordTypes the schemas with which {@link records} decodes the log */
-  constructor(private readonly recordTypes: CoordinatorRecordTypes = groupRecords) {}
+  constructor(recordTypes: CoordinatorRecordTypes = groupRecords) {
+    this.recordTypes = recordTypes
+  }
 
   get logEndOffset(): number {
     const last = this.#batches.at(-1)

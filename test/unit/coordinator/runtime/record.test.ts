@@ -1,10 +1,10 @@
 import t from 'tap'
-import { groupTombstone } from '../../../../src/coordinator/group/group-records.js'
+import { groupTombstone } from '../../../../src/coordinator/group/group-records.ts'
 import {
   decodeCoordinatorRecord,
   encodeCoordinatorRecords,
-} from '../../../../src/coordinator/runtime/record.js'
-import { groupRecords } from '../../../../src/protocol/record-types.js'
+} from '../../../../src/coordinator/runtime/record.ts'
+import { groupRecords } from '../../../../src/protocol/record-types.ts'
 
 t.test('records encoded together do not overlap, even very large ones', async (t) => {
   const records = [1, 5000, 2, 30_000, 300, 3].map((length) =>

@@ -1,7 +1,7 @@
 import { test } from 'tap'
-import { EMPTY_OUTCOME, type Operation } from '../../../../src/coordinator/runtime/state-machine.js'
-import { PartitionTimers } from '../../../../src/coordinator/runtime/timers.js'
-import { ManualClock } from '../../../support/storage/storage-fixture.js'
+import { EMPTY_OUTCOME, type Operation } from '../../../../src/coordinator/runtime/state-machine.ts'
+import { PartitionTimers } from '../../../../src/coordinator/runtime/timers.ts'
+import { ManualClock } from '../../../support/storage/storage-fixture.ts'
 
 const SESSION = { kind: 'classic', name: 'session', key: 'group', memberId: 'member' }
 

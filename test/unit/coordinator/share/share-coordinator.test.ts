@@ -1,18 +1,18 @@
 import t from 'tap'
-import type { ShareStateBatch } from '../../../../src/coordinator/share/persister.js'
-import { ShareCoordinator } from '../../../../src/coordinator/share/share-coordinator.js'
-import type { ShareCoordinatorConfig } from '../../../../src/coordinator/share/share-coordinator-config.js'
-import { silentLogger } from '../../../../src/env/logger.js'
-import { ErrorCode, KafkaError } from '../../../../src/protocol/errors.js'
-import { shareStateRecords } from '../../../../src/protocol/record-types.js'
+import type { ShareStateBatch } from '../../../../src/coordinator/share/persister.ts'
+import { ShareCoordinator } from '../../../../src/coordinator/share/share-coordinator.ts'
+import type { ShareCoordinatorConfig } from '../../../../src/coordinator/share/share-coordinator-config.ts'
+import { silentLogger } from '../../../../src/env/logger.ts'
+import { ErrorCode, KafkaError } from '../../../../src/protocol/errors.ts'
+import { shareStateRecords } from '../../../../src/protocol/record-types.ts'
 import type {
   ShareSnapshotKey,
   ShareSnapshotValue,
-} from '../../../../src/protocol/schema/share-state-records.js'
-import { assertMatch } from '../../../support/assert-match.js'
-import { ManualClock } from '../../../support/storage/storage-fixture.js'
-import { MemoryCoordinatorLog } from '../runtime/memory-coordinator-log.js'
-import { settle } from '../tracked-request.js'
+} from '../../../../src/protocol/schema/share-state-records.ts'
+import { assertMatch } from '../../../support/assert-match.ts'
+import { ManualClock } from '../../../support/storage/storage-fixture.ts'
+import { MemoryCoordinatorLog } from '../runtime/memory-coordinator-log.ts'
+import { settle } from '../tracked-request.ts'
 
 const TOPIC = 'ESIzRFVmd4iZqrvM3e7_AA'
 const OTHER = 'ESIzRFVmd4iZqrvM3e7_BA'
@@ -34,8 +34,10 @@ const CONFIG: ShareCoordinatorConfig = {
 class TestShares {
   readonly logical = new ManualClock()
   readonly coordinator: ShareCoordinator
+  readonly log
 
-  constructor(readonly log = new MemoryCoordinatorLog(shareStateRecords)) {
+  constructor(log = new MemoryCoordinatorLog(shareStateRecords)) {
+    this.log = log
     this.coordinator = new ShareCoordinator({
       clocks: { logical: this.logical, pacing: new ManualClock() },
       logger: silentLogger,

@@ -1,7 +1,7 @@
 import t from 'tap'
-import type { ShareStateBatch } from '../../../../src/coordinator/share/persister.js'
-import { combineBatches } from '../../../../src/coordinator/share/state-batches.js'
-import { seededRandom } from '../../../../src/env/random.js'
+import type { ShareStateBatch } from '../../../../src/coordinator/share/persister.ts'
+import { combineBatches } from '../../../../src/coordinator/share/state-batches.ts'
+import { seededRandom } from '../../../../src/env/random.ts'
 
 const batch = (
   firstOffset: number,

@@ -1,7 +1,7 @@
 import t from 'tap'
-import { ErrorCode, KafkaError } from '../../../../src/protocol/errors.js'
-import { assertMatch } from '../../../support/assert-match.js'
-import { settle, TrackedRequest } from '../tracked-request.js'
+import { ErrorCode, KafkaError } from '../../../../src/protocol/errors.ts'
+import { assertMatch } from '../../../support/assert-match.ts'
+import { settle, TrackedRequest } from '../tracked-request.ts'
 import {
   ABORT_INTERVAL_MS,
   EXPIRATION_INTERVAL_MS,
@@ -9,7 +9,7 @@ import {
   ID,
   TestTransactions,
   TIMEOUT_MS,
-} from './transaction-fixture.js'
+} from './transaction-fixture.ts'
 
 const { CONCURRENT_TRANSACTIONS, COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE } =
   ErrorCode

@@ -1,9 +1,9 @@
 import t from 'tap'
-import { newTransaction } from '../../../../src/coordinator/transaction/transaction.js'
-import { ErrorCode } from '../../../../src/protocol/errors.js'
-import { assertMatch } from '../../../support/assert-match.js'
-import { settle } from '../tracked-request.js'
-import { FIRST_PRODUCER_ID, ID, TestTransactions, TIMEOUT_MS } from './transaction-fixture.js'
+import { newTransaction } from '../../../../src/coordinator/transaction/transaction.ts'
+import { ErrorCode } from '../../../../src/protocol/errors.ts'
+import { assertMatch } from '../../../support/assert-match.ts'
+import { settle } from '../tracked-request.ts'
+import { FIRST_PRODUCER_ID, ID, TestTransactions, TIMEOUT_MS } from './transaction-fixture.ts'
 
 const { CONCURRENT_TRANSACTIONS, INVALID_PRODUCER_EPOCH, INVALID_PRODUCER_ID_MAPPING } = ErrorCode
 const { INVALID_REQUEST, INVALID_TRANSACTION_TIMEOUT, INVALID_TXN_STATE, NONE } = ErrorCode

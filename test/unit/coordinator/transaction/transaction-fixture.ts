@@ -1,26 +1,26 @@
-import { encodeCoordinatorRecords } from '../../../../src/coordinator/runtime/record.js'
-import type { Producer } from '../../../../src/coordinator/transaction/decisions.js'
-import { TopicPartitions } from '../../../../src/coordinator/transaction/topic-partitions.js'
+import { encodeCoordinatorRecords } from '../../../../src/coordinator/runtime/record.ts'
+import type { Producer } from '../../../../src/coordinator/transaction/decisions.ts'
+import { TopicPartitions } from '../../../../src/coordinator/transaction/topic-partitions.ts'
 import {
   type Transaction,
   transactionRecord,
-} from '../../../../src/coordinator/transaction/transaction.js'
-import type { TransactionCoordinatorConfig } from '../../../../src/coordinator/transaction/transaction-config.js'
-import { TransactionCoordinator } from '../../../../src/coordinator/transaction/transaction-coordinator.js'
+} from '../../../../src/coordinator/transaction/transaction.ts'
+import type { TransactionCoordinatorConfig } from '../../../../src/coordinator/transaction/transaction-config.ts'
+import { TransactionCoordinator } from '../../../../src/coordinator/transaction/transaction-coordinator.ts'
 import type {
   TransactionMarker,
   TransactionMarkerChannel,
   WrittenMarker,
-} from '../../../../src/coordinator/transaction/transaction-services.js'
-import { silentLogger } from '../../../../src/env/logger.js'
-import { transactionRecords } from '../../../../src/protocol/record-types.js'
-import { buildBatch, CompressionType } from '../../../../src/protocol/records/index.js'
-import type { InitProducerIdRequest } from '../../../../src/protocol/schema/init-producer-id.js'
-import type { ListTransactionsRequest } from '../../../../src/protocol/schema/list-transactions.js'
-import type { TransactionLogValue } from '../../../../src/protocol/schema/transaction-records.js'
-import { ManualClock } from '../../../support/storage/storage-fixture.js'
-import { MemoryCoordinatorLog } from '../runtime/memory-coordinator-log.js'
-import { settle } from '../tracked-request.js'
+} from '../../../../src/coordinator/transaction/transaction-services.ts'
+import { silentLogger } from '../../../../src/env/logger.ts'
+import { transactionRecords } from '../../../../src/protocol/record-types.ts'
+import { buildBatch, CompressionType } from '../../../../src/protocol/records/index.ts'
+import type { InitProducerIdRequest } from '../../../../src/protocol/schema/init-producer-id.ts'
+import type { ListTransactionsRequest } from '../../../../src/protocol/schema/list-transactions.ts'
+import type { TransactionLogValue } from '../../../../src/protocol/schema/transaction-records.ts'
+import { ManualClock } from '../../../support/storage/storage-fixture.ts'
+import { MemoryCoordinatorLog } from '../runtime/memory-coordinator-log.ts'
+import { settle } from '../tracked-request.ts'
 
 export const ID = 'orders'
 export const TIMEOUT_MS = 60_000
@@ -86,13 +86,19 @@ export class TestTransactions {
   transactionVersion = 2
   /** If set, producer id allocation fails with this error. */
   producerIdError: Error | undefined
+  readonly log
+  readonly markers
+  private nextProducerId
 
   constructor(
     config: Partial<TransactionCoordinatorConfig> = {},
-    readonly log = new MemoryCoordinatorLog(transactionRecords),
-    readonly markers = new FakeMarkerChannel(),
-    private nextProducerId = FIRST_PRODUCER_ID,
+    log = new MemoryCoordinatorLog(transactionRecords),
+    markers = new FakeMarkerChannel(),
+    nextProducerId = FIRST_PRODUCER_ID,
   ) {
+    this.log = log
+    this.markers = markers
+    this.nextProducerId = nextProducerId
     this.coordinator = new TransactionCoordinator({
       clocks: { logical: this.logical, pacing: this.pacing },
       logger: silentLogger,

@@ -5,11 +5,11 @@ import t from 'tap'
 import {
   AsyncFileDeleter,
   MAX_DELETIONS_IN_FLIGHT,
-} from '../../../../src/env/disk/async-file-deleter.js'
-import { OpenFiles } from '../../../../src/env/disk/open-files.js'
-import { completed } from '../../../../src/util/completed.js'
-import { skipOnWindows, skipUnderWine } from '../../../support/platform.js'
-import { temporaryDirectory } from '../../../support/teardown.js'
+} from '../../../../src/env/disk/async-file-deleter.ts'
+import { OpenFiles } from '../../../../src/env/disk/open-files.ts'
+import { completed } from '../../../../src/util/completed.ts'
+import { skipOnWindows, skipUnderWine } from '../../../support/platform.ts'
+import { temporaryDirectory } from '../../../support/teardown.ts'
 
 function createFiles(directory: string, count: number): string[] {
   fs.mkdirSync(directory)

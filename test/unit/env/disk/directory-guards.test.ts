@@ -1,10 +1,10 @@
 import fs from 'node:fs'
 import t from 'tap'
-import { DIRECTORY_REMOVED } from '../../../../src/env/disk/disk.js'
-import { NodeDisk } from '../../../../src/env/disk/node-disk.js'
-import { completed } from '../../../../src/util/completed.js'
-import { skipOnWindows } from '../../../support/platform.js'
-import { temporaryDirectory } from '../../../support/teardown.js'
+import { DIRECTORY_REMOVED } from '../../../../src/env/disk/disk.ts'
+import { NodeDisk } from '../../../../src/env/disk/node-disk.ts'
+import { completed } from '../../../../src/util/completed.ts'
+import { skipOnWindows } from '../../../support/platform.ts'
+import { temporaryDirectory } from '../../../support/teardown.ts'
 
 const OLD = Buffer.from('old')
 

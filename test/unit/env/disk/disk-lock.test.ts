@@ -4,9 +4,9 @@ import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import t from 'tap'
-import { lockDirectory } from '../../../../src/env/disk/disk-lock.js'
-import { containing } from '../../../support/assert-match.js'
-import { type Teardown, temporaryDirectory } from '../../../support/teardown.js'
+import { lockDirectory } from '../../../../src/env/disk/disk-lock.ts'
+import { containing } from '../../../support/assert-match.ts'
+import { type Teardown, temporaryDirectory } from '../../../support/teardown.ts'
 
 const MODULE = JSON.stringify(
   new URL('../../../../src/env/disk/disk-lock.js', import.meta.url).href,

@@ -1,8 +1,8 @@
 import fs from 'node:fs'
 import t from 'tap'
-import type { DiskError } from '../../../../src/env/disk/disk.js'
-import { NodeDisk } from '../../../../src/env/disk/node-disk.js'
-import { temporaryDirectory } from '../../../support/teardown.js'
+import type { DiskError } from '../../../../src/env/disk/disk.ts'
+import { NodeDisk } from '../../../../src/env/disk/node-disk.ts'
+import { temporaryDirectory } from '../../../support/teardown.ts'
 
 const replace = (disk: NodeDisk, path: string): Promise<DiskError | null> =>
   new Promise((resolve) => disk.replaceFile(path, Buffer.from(path), resolve))

@@ -1,8 +1,8 @@
 import fs from 'node:fs'
 import t, { type Test } from 'tap'
-import { NodeDisk } from '../../../../src/env/disk/node-disk.js'
-import { completed } from '../../../../src/util/completed.js'
-import { temporaryDirectory } from '../../../support/teardown.js'
+import { NodeDisk } from '../../../../src/env/disk/node-disk.ts'
+import { completed } from '../../../../src/util/completed.ts'
+import { temporaryDirectory } from '../../../support/teardown.ts'
 
 type Call = 'rename' | 'renameSync' | 'openSync' | 'rmSync'
 

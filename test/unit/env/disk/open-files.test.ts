@@ -1,5 +1,5 @@
 import t from 'tap'
-import { OpenFiles } from '../../../../src/env/disk/open-files.js'
+import { OpenFiles } from '../../../../src/env/disk/open-files.ts'
 
 t.test('idle files are closed when the process runs out of descriptors', async (t) => {
   const files = new OpenFiles()

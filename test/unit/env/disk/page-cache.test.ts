@@ -1,8 +1,8 @@
 import fs from 'node:fs'
 import t from 'tap'
-import { NodeDisk } from '../../../../src/env/disk/node-disk.js'
-import { PageCache } from '../../../../src/env/disk/page-cache.js'
-import { temporaryDirectory } from '../../../support/teardown.js'
+import { NodeDisk } from '../../../../src/env/disk/node-disk.ts'
+import { PageCache } from '../../../../src/env/disk/page-cache.ts'
+import { temporaryDirectory } from '../../../support/teardown.ts'
 
 const MB = 1024 * 1024
 

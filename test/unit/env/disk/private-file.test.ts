@@ -1,9 +1,9 @@
 import fs from 'node:fs'
 import { join } from 'node:path'
 import t from 'tap'
-import { ensurePrivateFile } from '../../../../src/env/disk/private-file.js'
-import { skipOnWindows } from '../../../support/platform.js'
-import { temporaryDirectory } from '../../../support/teardown.js'
+import { ensurePrivateFile } from '../../../../src/env/disk/private-file.ts'
+import { skipOnWindows } from '../../../support/platform.ts'
+import { temporaryDirectory } from '../../../support/teardown.ts'
 
 const CONTENT = Buffer.from('content')
 const UNSAFE = /Other users can modify or replace the directory/

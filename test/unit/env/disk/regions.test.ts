@@ -1,12 +1,12 @@
 import fs from 'node:fs'
 import t, { type Test } from 'tap'
-import { DiskError, type DiskFile, type FileRegion } from '../../../../src/env/disk/disk.js'
-import { NodeDisk } from '../../../../src/env/disk/node-disk.js'
-import { OpenRegion, type ReadableFile } from '../../../../src/env/disk/open-region.js'
-import { completed } from '../../../../src/util/completed.js'
-import { isWindows, skipOnWindows, skipUnlessLinux } from '../../../support/platform.js'
-import { temporaryDirectory } from '../../../support/teardown.js'
-import { until } from '../../../support/until.js'
+import { DiskError, type DiskFile, type FileRegion } from '../../../../src/env/disk/disk.ts'
+import { NodeDisk } from '../../../../src/env/disk/node-disk.ts'
+import { OpenRegion, type ReadableFile } from '../../../../src/env/disk/open-region.ts'
+import { completed } from '../../../../src/util/completed.ts'
+import { isWindows, skipOnWindows, skipUnlessLinux } from '../../../support/platform.ts'
+import { temporaryDirectory } from '../../../support/teardown.ts'
+import { until } from '../../../support/until.ts'
 
 const CONTENT = Buffer.from('0123456789'.repeat(100))
 const NEVER_MS = 3_600_000

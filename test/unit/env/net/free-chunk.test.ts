@@ -1,5 +1,5 @@
 import t from 'tap'
-import { freeChunk } from '../../../../src/env/net/free-chunk.js'
+import { freeChunk } from '../../../../src/env/net/free-chunk.ts'
 
 const CHUNK_BYTES = 64 * 1024
 

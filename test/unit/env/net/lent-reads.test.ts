@@ -1,14 +1,14 @@
 import { once } from 'node:events'
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net'
 import t from 'tap'
-import { NodeSocket } from '../../../../src/env/net/node-socket.js'
-import { seededRandom } from '../../../../src/env/random.js'
-import { FrameReader } from '../../../../src/network/frame-reader.js'
-import { BufferPool } from '../../../../src/util/buffer-pool.js'
-import { sized } from '../../../support/network/server-fixture.js'
-import { skipUnlessLinux } from '../../../support/platform.js'
-import type { Teardown } from '../../../support/teardown.js'
-import { until } from '../../../support/until.js'
+import { NodeSocket } from '../../../../src/env/net/node-socket.ts'
+import { seededRandom } from '../../../../src/env/random.ts'
+import { FrameReader } from '../../../../src/network/frame-reader.ts'
+import { BufferPool } from '../../../../src/util/buffer-pool.ts'
+import { sized } from '../../../support/network/server-fixture.ts'
+import { skipUnlessLinux } from '../../../support/platform.ts'
+import type { Teardown } from '../../../support/teardown.ts'
+import { until } from '../../../support/until.ts'
 
 const MAX_FRAME_BYTES = 1024 * 1024
 const FRAME_SIZES = [10, 5000, 70_000, MAX_FRAME_BYTES]

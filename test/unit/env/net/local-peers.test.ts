@@ -1,10 +1,10 @@
 import net from 'node:net'
 import type { NetworkInterfaceInfo } from 'node:os'
 import t from 'tap'
-import type { HttpHandler, HttpLimits } from '../../../../src/env/net/http.js'
-import { isLocalPeer, withPeerFilter } from '../../../../src/env/net/local-peers.js'
-import type { Network, NetworkSocket } from '../../../../src/env/net/network.js'
-import { systemHttp } from '../../../../src/env/net/node-http.js'
+import type { HttpHandler, HttpLimits } from '../../../../src/env/net/http.ts'
+import { isLocalPeer, withPeerFilter } from '../../../../src/env/net/local-peers.ts'
+import type { Network, NetworkSocket } from '../../../../src/env/net/network.ts'
+import { systemHttp } from '../../../../src/env/net/node-http.ts'
 
 function address(cidr: string, more: object = {}): NetworkInterfaceInfo {
   const address = cidr.split('/')[0]!

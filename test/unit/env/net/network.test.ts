@@ -1,12 +1,12 @@
 import { connect } from 'node:net'
 import t from 'tap'
-import { MemoryNetwork } from '../../../../src/env/net/memory-network.js'
-import { NetworkError, type NetworkSocket } from '../../../../src/env/net/network.js'
-import { systemNetwork } from '../../../../src/env/net/node-network.js'
-import { VirtualClock } from '../../../../src/env/time/virtual-clock.js'
-import { skipUnderWine } from '../../../support/platform.js'
-import { until } from '../../../support/until.js'
-import { socketPair } from '../socket-pair.js'
+import { MemoryNetwork } from '../../../../src/env/net/memory-network.ts'
+import { NetworkError, type NetworkSocket } from '../../../../src/env/net/network.ts'
+import { systemNetwork } from '../../../../src/env/net/node-network.ts'
+import { VirtualClock } from '../../../../src/env/time/virtual-clock.ts'
+import { skipUnderWine } from '../../../support/platform.ts'
+import { until } from '../../../support/until.ts'
+import { socketPair } from '../socket-pair.ts'
 
 t.test('the port that the system chose is reported', async (t) => {
   const listener = await systemNetwork.listen('127.0.0.1', 0, () => {})

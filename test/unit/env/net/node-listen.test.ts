@@ -1,7 +1,7 @@
 import { once } from 'node:events'
 import net from 'node:net'
 import t from 'tap'
-import { listen } from '../../../../src/env/net/node-listen.js'
+import { listen } from '../../../../src/env/net/node-listen.ts'
 
 /** Ignores socket errors, because a client can reset its connection. */
 const create = () => net.createServer((socket) => socket.on('error', () => {}).end('hello'))

@@ -1,8 +1,8 @@
 import { once } from 'node:events'
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net'
 import t from 'tap'
-import { forwardEvents } from '../../../../src/env/net/node-socket.js'
-import { until } from '../../../support/until.js'
+import { forwardEvents } from '../../../../src/env/net/node-socket.ts'
+import { until } from '../../../support/until.ts'
 
 t.test('every chunk that a paused socket has buffered is delivered after a reset', async (t) => {
   const server = createServer().listen(0, '127.0.0.1')

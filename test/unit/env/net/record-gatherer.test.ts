@@ -1,7 +1,7 @@
 import t from 'tap'
-import type { SocketListener } from '../../../../src/env/net/network.js'
-import { RECORD_BYTES, RecordGatherer } from '../../../../src/env/net/record-gatherer.js'
-import { until } from '../../../support/until.js'
+import type { SocketListener } from '../../../../src/env/net/network.ts'
+import { RECORD_BYTES, RecordGatherer } from '../../../../src/env/net/record-gatherer.ts'
+import { until } from '../../../support/until.ts'
 
 t.test('full TLS records are combined with the following data', async (t) => {
   const sizes: number[] = []

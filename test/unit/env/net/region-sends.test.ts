@@ -5,17 +5,17 @@ import net from 'node:net'
 import { tmpdir } from 'node:os'
 import { Worker } from 'node:worker_threads'
 import t, { type Test } from 'tap'
-import { type Chunk, DiskError, type FileRegion } from '../../../../src/env/disk/disk.js'
-import { NodeDisk } from '../../../../src/env/disk/node-disk.js'
-import { silentLogger } from '../../../../src/env/logger.js'
-import { NodeSocket } from '../../../../src/env/net/node-socket.js'
-import { ErrorCode } from '../../../../src/protocol/errors.js'
-import { buildBatch } from '../../../../src/protocol/records/index.js'
-import type { Log } from '../../../../src/storage/log/log.js'
-import type { PartitionLog } from '../../../../src/storage/log/partition-log.js'
-import { type DiskFault, FaultyDisk } from '../../../../src/tools/embedded/faults/faulty-disk.js'
-import { completed } from '../../../../src/util/completed.js'
-import { skipOnWindows } from '../../../support/platform.js'
+import { type Chunk, DiskError, type FileRegion } from '../../../../src/env/disk/disk.ts'
+import { NodeDisk } from '../../../../src/env/disk/node-disk.ts'
+import { silentLogger } from '../../../../src/env/logger.ts'
+import { NodeSocket } from '../../../../src/env/net/node-socket.ts'
+import { ErrorCode } from '../../../../src/protocol/errors.ts'
+import { buildBatch } from '../../../../src/protocol/records/index.ts'
+import type { Log } from '../../../../src/storage/log/log.ts'
+import type { PartitionLog } from '../../../../src/storage/log/partition-log.ts'
+import { type DiskFault, FaultyDisk } from '../../../../src/tools/embedded/faults/faulty-disk.ts'
+import { completed } from '../../../../src/util/completed.ts'
+import { skipOnWindows } from '../../../support/platform.ts'
 import {
   append,
   logConfig,
@@ -23,9 +23,9 @@ import {
   managerOptions,
   startManager,
   TOPIC_ID,
-} from '../../../support/storage/storage-fixture.js'
-import { temporaryDirectory } from '../../../support/teardown.js'
-import { until } from '../../../support/until.js'
+} from '../../../support/storage/storage-fixture.ts'
+import { temporaryDirectory } from '../../../support/teardown.ts'
+import { until } from '../../../support/until.ts'
 
 const BATCH_BYTES = 50_000
 /** More than the buffers of a connection hold. */

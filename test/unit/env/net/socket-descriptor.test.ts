@@ -3,8 +3,8 @@ import fs from 'node:fs'
 import net from 'node:net'
 import tls from 'node:tls'
 import t, { type Test } from 'tap'
-import { descriptorOf } from '../../../../src/env/net/socket-descriptor.js'
-import { isWindows, skipOnWindows } from '../../../support/platform.js'
+import { descriptorOf } from '../../../../src/env/net/socket-descriptor.ts'
+import { isWindows, skipOnWindows } from '../../../support/platform.ts'
 
 async function connectedPair(t: Test): Promise<{ client: net.Socket; accepted: net.Socket }> {
   const server = net.createServer().listen(0, '127.0.0.1')

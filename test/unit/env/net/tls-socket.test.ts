@@ -2,12 +2,12 @@ import { once } from 'node:events'
 import { connect as connectPlain } from 'node:net'
 import { type ConnectionOptions, connect, createSecureContext, type TLSSocket } from 'node:tls'
 import t from 'tap'
-import type { NetworkError, NetworkSocket } from '../../../../src/env/net/network.js'
-import { systemNetwork } from '../../../../src/env/net/node-network.js'
-import type { ClientAuth } from '../../../../src/env/net/tls.js'
-import { Authority, EXPIRED_VALIDITY } from '../../../../src/security/authority/authority.js'
-import type { Teardown } from '../../../support/teardown.js'
-import { until } from '../../../support/until.js'
+import type { NetworkError, NetworkSocket } from '../../../../src/env/net/network.ts'
+import { systemNetwork } from '../../../../src/env/net/node-network.ts'
+import type { ClientAuth } from '../../../../src/env/net/tls.ts'
+import { Authority, EXPIRED_VALIDITY } from '../../../../src/security/authority/authority.ts'
+import type { Teardown } from '../../../support/teardown.ts'
+import { until } from '../../../support/until.ts'
 
 const authority = Authority.create()
 const trusted = { ca: authority.certificate, host: '127.0.0.1' }

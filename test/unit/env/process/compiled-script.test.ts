@@ -16,8 +16,8 @@ import t, { type Test } from 'tap'
 import {
   CompiledScript,
   compileCacheDirectory,
-} from '../../../../src/env/process/compiled-script.js'
-import { containing } from '../../../support/assert-match.js'
+} from '../../../../src/env/process/compiled-script.ts'
+import { containing } from '../../../support/assert-match.ts'
 
 /** Makes each script unique, because V8 reuses code that it compiled in this process. */
 let scripts = 0

@@ -1,9 +1,9 @@
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import t from 'tap'
-import { isAlive } from '../../../../src/env/process/processes.js'
-import { skipUnlessLinux } from '../../../support/platform.js'
-import { until } from '../../../support/until.js'
+import { isAlive } from '../../../../src/env/process/processes.ts'
+import { skipUnlessLinux } from '../../../support/platform.ts'
+import { until } from '../../../support/until.ts'
 
 t.test(
   'a zombie process counts as exited',

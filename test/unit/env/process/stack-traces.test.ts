@@ -4,8 +4,8 @@ import { fileURLToPath } from 'node:url'
 import { Script } from 'node:vm'
 import { transformSync } from 'esbuild'
 import t, { type Test } from 'tap'
-import { mapStackTraces, SourceMapIndex } from '../../../../src/env/process/stack-traces.js'
-import { skipUnderWine } from '../../../support/platform.js'
+import { mapStackTraces, SourceMapIndex } from '../../../../src/env/process/stack-traces.ts'
+import { skipUnderWine } from '../../../support/platform.ts'
 
 const USES_ESBUILD = skipUnderWine('the checkout has esbuild only for Linux')
 

@@ -1,19 +1,19 @@
 import { setTimeout } from 'node:timers/promises'
 import t from 'tap'
-import { ExecutorFullError, type Job } from '../../../../src/env/threads/executor.js'
+import { ExecutorFullError, type Job } from '../../../../src/env/threads/executor.ts'
 import {
   ThreadExecutor,
   type ThreadExecutorOptions,
-} from '../../../../src/env/threads/thread-executor.js'
-import { openExecutor } from '../../../../src/node/open-executor.js'
-import { ErrorCode, type KafkaError } from '../../../../src/protocol/errors.js'
-import { CompressionType, TimestampType } from '../../../../src/protocol/records/batch.js'
-import { prepareBatch } from '../../../../src/storage/validation/batch-preparation.js'
-import type { RecordValidationError } from '../../../../src/storage/validation/record-validation-error.js'
-import { assertMatch } from '../../../support/assert-match.js'
-import { batchOf, MEGABYTE, START_MS } from '../../../support/storage/storage-fixture.js'
-import type { Teardown } from '../../../support/teardown.js'
-import { until } from '../../../support/until.js'
+} from '../../../../src/env/threads/thread-executor.ts'
+import { openExecutor } from '../../../../src/node/open-executor.ts'
+import { ErrorCode, type KafkaError } from '../../../../src/protocol/errors.ts'
+import { CompressionType, TimestampType } from '../../../../src/protocol/records/batch.ts'
+import { prepareBatch } from '../../../../src/storage/validation/batch-preparation.ts'
+import type { RecordValidationError } from '../../../../src/storage/validation/record-validation-error.ts'
+import { assertMatch } from '../../../support/assert-match.ts'
+import { batchOf, MEGABYTE, START_MS } from '../../../support/storage/storage-fixture.ts'
+import type { Teardown } from '../../../support/teardown.ts'
+import { until } from '../../../support/until.ts'
 
 /** A worker that echoes its input, fails, exits or hangs, depending on the job name. */
 const SCRIPT = `((require) => {

@@ -1,6 +1,6 @@
 import t from 'tap'
-import { EventLoopDelay } from '../../../../src/env/time/event-loop-delay.js'
-import { until } from '../../../support/until.js'
+import { EventLoopDelay } from '../../../../src/env/time/event-loop-delay.ts'
+import { until } from '../../../support/until.ts'
 
 const STALL_MS = 300
 

@@ -1,7 +1,7 @@
 import t from 'tap'
-import { seededRandom } from '../../../../src/env/random.js'
-import type { Timer } from '../../../../src/env/time/clock.js'
-import { VirtualClock } from '../../../../src/env/time/virtual-clock.js'
+import { seededRandom } from '../../../../src/env/random.ts'
+import type { Timer } from '../../../../src/env/time/clock.ts'
+import { VirtualClock } from '../../../../src/env/time/virtual-clock.ts'
 
 /** Multiples of each other, so that many timers are due at the same time. */
 const INTERVALS_MS = [1, 2, 2, 3, 4, 6, 6, 12, 50]

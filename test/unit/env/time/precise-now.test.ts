@@ -1,5 +1,5 @@
 import t from 'tap'
-import { preciseNow } from '../../../../src/env/time/clock.js'
+import { preciseNow } from '../../../../src/env/time/clock.ts'
 
 t.test('the precise time follows a step of the wall clock, but not its rounding', async (t) => {
   let [wallMs, elapsedMs] = [1e12, 10]

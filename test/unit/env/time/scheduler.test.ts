@@ -8,7 +8,7 @@ import {
   SLICE_MS,
   type Slices,
   WorkBudget,
-} from '../../../../src/env/time/scheduler.js'
+} from '../../../../src/env/time/scheduler.ts'
 
 class ManualLoop implements EventLoop {
   readonly pending: (() => void)[] = []

@@ -1,8 +1,8 @@
 import { mkdirSync, writeFileSync } from 'node:fs'
 import t from 'tap'
-import { resolveConfigVariables } from '../../../../src/metadata/config/config-providers.js'
-import { assertMatch } from '../../../support/assert-match.js'
-import { temporaryDirectory } from '../../../support/teardown.js'
+import { resolveConfigVariables } from '../../../../src/metadata/config/config-providers.ts'
+import { assertMatch } from '../../../support/assert-match.ts'
+import { temporaryDirectory } from '../../../support/teardown.ts'
 
 const PACKAGE = 'org.apache.kafka.common.config.provider'
 

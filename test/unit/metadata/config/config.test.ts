@@ -1,24 +1,24 @@
 import t from 'tap'
-import { validateConfigs } from '../../../../src/controller/configs/config-validation.js'
-import { BrokerConfig } from '../../../../src/metadata/config/broker-config.js'
-import { brokerConfigs } from '../../../../src/metadata/config/broker-configs.js'
-import { Config } from '../../../../src/metadata/config/config.js'
-import type { ConfigType } from '../../../../src/metadata/config/config-def.js'
-import { ConfigException } from '../../../../src/metadata/config/config-exception.js'
-import { singleNodeProperties } from '../../../../src/metadata/config/defaults.js'
-import { groupConfigs } from '../../../../src/metadata/config/group-configs.js'
-import { javaDouble } from '../../../../src/metadata/config/java-text.js'
-import { formatValue, parseType } from '../../../../src/metadata/config/parse.js'
-import { ConfigResourceType } from '../../../../src/metadata/config/resource.js'
-import { brokerConfigSynonyms } from '../../../../src/metadata/config/synonyms.js'
-import { TopicConfig } from '../../../../src/metadata/config/topic-config.js'
-import { topicConfigs } from '../../../../src/metadata/config/topic-configs.js'
+import { validateConfigs } from '../../../../src/controller/configs/config-validation.ts'
+import { BrokerConfig } from '../../../../src/metadata/config/broker-config.ts'
+import { brokerConfigs } from '../../../../src/metadata/config/broker-configs.ts'
+import { Config } from '../../../../src/metadata/config/config.ts'
+import type { ConfigType } from '../../../../src/metadata/config/config-def.ts'
+import { ConfigException } from '../../../../src/metadata/config/config-exception.ts'
+import { singleNodeProperties } from '../../../../src/metadata/config/defaults.ts'
+import { groupConfigs } from '../../../../src/metadata/config/group-configs.ts'
+import { javaDouble } from '../../../../src/metadata/config/java-text.ts'
+import { formatValue, parseType } from '../../../../src/metadata/config/parse.ts'
+import { ConfigResourceType } from '../../../../src/metadata/config/resource.ts'
+import { brokerConfigSynonyms } from '../../../../src/metadata/config/synonyms.ts'
+import { TopicConfig } from '../../../../src/metadata/config/topic-config.ts'
+import { topicConfigs } from '../../../../src/metadata/config/topic-configs.ts'
 import {
   isPerBroker,
   isReadOnly,
   needsListenerPrefix,
-} from '../../../../src/metadata/config/update-mode.js'
-import { assertMatch } from '../../../support/assert-match.js'
+} from '../../../../src/metadata/config/update-mode.ts'
+import { assertMatch } from '../../../support/assert-match.ts'
 
 const brokerOf = (properties: Readonly<Record<string, string>> = {}): BrokerConfig =>
   new BrokerConfig(new Map([...singleNodeProperties, ...Object.entries(properties)]))

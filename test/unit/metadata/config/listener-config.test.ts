@@ -1,8 +1,8 @@
 import t from 'tap'
-import { brokerConfigs } from '../../../../src/metadata/config/broker-configs.js'
-import { Config } from '../../../../src/metadata/config/config.js'
-import { singleNodeProperties } from '../../../../src/metadata/config/defaults.js'
-import { listenerConfig } from '../../../../src/metadata/config/listener-config.js'
+import { brokerConfigs } from '../../../../src/metadata/config/broker-configs.ts'
+import { Config } from '../../../../src/metadata/config/config.ts'
+import { singleNodeProperties } from '../../../../src/metadata/config/defaults.ts'
+import { listenerConfig } from '../../../../src/metadata/config/listener-config.ts'
 
 const originals = new Map<string, string>([
   ...singleNodeProperties,

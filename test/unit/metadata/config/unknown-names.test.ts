@@ -1,5 +1,5 @@
 import t from 'tap'
-import { unknownNames } from '../../../../src/metadata/config/unknown-names.js'
+import { unknownNames } from '../../../../src/metadata/config/unknown-names.ts'
 
 t.test('recognizes listener and mechanism prefixes', async (t) => {
   const names = [

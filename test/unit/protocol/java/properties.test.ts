@@ -1,5 +1,5 @@
 import t from 'tap'
-import { parseProperties } from '../../../../src/protocol/java/properties.js'
+import { parseProperties } from '../../../../src/protocol/java/properties.ts'
 
 t.test('a properties file is read as Java reads it', async (t) => {
   const text = [

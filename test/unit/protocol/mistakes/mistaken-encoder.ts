@@ -1,8 +1,8 @@
 import crc32 from 'crc-32'
 import crc32c from 'crc-32/crc32c.js'
-import type { Fields, WireType } from '../../../../src/protocol/codec/field.js'
-import { type AnyMessage, includes } from '../../../../src/protocol/codec/index.js'
-import type { MistakeKind } from '../../../../src/protocol/mistakes/mistake.js'
+import type { Fields, WireType } from '../../../../src/protocol/codec/field.ts'
+import { type AnyMessage, includes } from '../../../../src/protocol/codec/index.ts'
+import type { MistakeKind } from '../../../../src/protocol/mistakes/mistake.ts'
 
 type Values = Record<string, unknown>
 
@@ -25,14 +25,17 @@ export class MistakenEncoder {
   /** The number of places so far where the mistake would change the bytes. */
   places = 0
   readonly #isFlexible: boolean
+  private readonly message: AnyMessage
+  private readonly version: number
+  private readonly kind: MistakeKind | undefined
+  private readonly place: number | undefined
 
   /** @param place undefined for everywhere */
-  constructor(
-    private readonly message: AnyMessage,
-    private readonly version: number,
-    private readonly kind?: MistakeKind,
-    private readonly place?: number,
-  ) {
+  constructor(message: AnyMessage, version: number, kind?: MistakeKind, place?: number) {
+    this.message = message
+    this.version = version
+    this.kind = kind
+    this.place = place
     this.#isFlexible = includes(message.flexible, version)
   }
 

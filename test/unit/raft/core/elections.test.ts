@@ -1,7 +1,7 @@
 import t from 'tap'
-import { ErrorCode } from '../../../../src/protocol/errors.js'
-import { NO_DIRECTORY_ID } from '../../../../src/raft/voter-set.js'
-import { assertMatch } from '../../../support/assert-match.js'
+import { ErrorCode } from '../../../../src/protocol/errors.ts'
+import { NO_DIRECTORY_ID } from '../../../../src/raft/voter-set.ts'
+import { assertMatch } from '../../../support/assert-match.ts'
 import {
   batch,
   beginQuorumEpoch,
@@ -10,7 +10,7 @@ import {
   TestReplica,
   vote,
   voteRequest,
-} from '../../../support/raft/core/replica-fixture.js'
+} from '../../../support/raft/core/replica-fixture.ts'
 
 t.test('a voter without a leader starts a pre-vote without bumping the epoch', async (t) => {
   const replica = new TestReplica()

@@ -1,8 +1,8 @@
 import t from 'tap'
-import { type Random, seededRandom } from '../../../../src/env/random.js'
-import { ErrorCode } from '../../../../src/protocol/errors.js'
-import { RaftFault } from '../../../../src/raft/core/follower.js'
-import type { RaftRequest, RaftResponse } from '../../../../src/raft/core/messages.js'
+import { type Random, seededRandom } from '../../../../src/env/random.ts'
+import { ErrorCode } from '../../../../src/protocol/errors.ts'
+import { RaftFault } from '../../../../src/raft/core/follower.ts'
+import type { RaftRequest, RaftResponse } from '../../../../src/raft/core/messages.ts'
 import {
   batch,
   beginQuorumEpoch,
@@ -10,7 +10,7 @@ import {
   fetchResponse,
   TestReplica,
   voteRequest,
-} from '../../../support/raft/core/replica-fixture.js'
+} from '../../../support/raft/core/replica-fixture.ts'
 
 const SEEDS = 100
 const STEPS = 200

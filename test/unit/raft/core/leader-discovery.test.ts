@@ -1,7 +1,7 @@
 import t from 'tap'
-import { ErrorCode } from '../../../../src/protocol/errors.js'
-import { defaultRaftConfig } from '../../../../src/raft/core/replica.js'
-import { fetchResponse, TestReplica } from '../../../support/raft/core/replica-fixture.js'
+import { ErrorCode } from '../../../../src/protocol/errors.ts'
+import { defaultRaftConfig } from '../../../../src/raft/core/replica.ts'
+import { fetchResponse, TestReplica } from '../../../support/raft/core/replica-fixture.ts'
 
 t.test('a follower with an unresponsive leader asks the other voters for the leader', async (t) => {
   const replica = new TestReplica()

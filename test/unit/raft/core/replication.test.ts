@@ -1,14 +1,14 @@
 import t from 'tap'
-import { ErrorCode } from '../../../../src/protocol/errors.js'
-import { NotLeaderError } from '../../../../src/raft/client.js'
-import { RaftFault } from '../../../../src/raft/core/follower.js'
-import { assertMatch } from '../../../support/assert-match.js'
+import { ErrorCode } from '../../../../src/protocol/errors.ts'
+import { NotLeaderError } from '../../../../src/raft/client.ts'
+import { RaftFault } from '../../../../src/raft/core/follower.ts'
+import { assertMatch } from '../../../support/assert-match.ts'
 import {
   batch,
   fetchRequest,
   fetchResponse,
   TestReplica,
-} from '../../../support/raft/core/replica-fixture.js'
+} from '../../../support/raft/core/replica-fixture.ts'
 
 const record = (text: string) => Buffer.from(text)
 

@@ -1,11 +1,11 @@
-import { seededRandom } from '../../../../src/env/random.js'
-import { errorName, KafkaError } from '../../../../src/protocol/errors.js'
-import { NO_LEADER, type OffsetAndEpoch } from '../../../../src/raft/client.js'
-import { RaftCore } from '../../../../src/raft/core/core.js'
-import type { Effect } from '../../../../src/raft/core/effects.js'
-import type { EntryBatch, RaftRequest, RaftResponse } from '../../../../src/raft/core/messages.js'
-import { defaultRaftConfig } from '../../../../src/raft/core/replica.js'
-import type { VoterChange } from '../../../../src/raft/core/voter-changes.js'
+import { seededRandom } from '../../../../src/env/random.ts'
+import { errorName, KafkaError } from '../../../../src/protocol/errors.ts'
+import { NO_LEADER, type OffsetAndEpoch } from '../../../../src/raft/client.ts'
+import { RaftCore } from '../../../../src/raft/core/core.ts'
+import type { Effect } from '../../../../src/raft/core/effects.ts'
+import type { EntryBatch, RaftRequest, RaftResponse } from '../../../../src/raft/core/messages.ts'
+import { defaultRaftConfig } from '../../../../src/raft/core/replica.ts'
+import type { VoterChange } from '../../../../src/raft/core/voter-changes.ts'
 import {
   buildDataBatch,
   committedBatch,
@@ -13,19 +13,19 @@ import {
   encodeSnapshotHeader,
   entryBatches,
   readControlState,
-} from '../../../../src/raft/records.js'
-import { VoterHistory } from '../../../../src/raft/voter-history.js'
+} from '../../../../src/raft/records.ts'
+import { VoterHistory } from '../../../../src/raft/voter-history.ts'
 import {
   KRAFT_VERSIONS,
   type ReplicaKey,
   type Voter,
   VoterSet,
-} from '../../../../src/raft/voter-set.js'
+} from '../../../../src/raft/voter-set.ts'
 import {
   formatBatch,
   formatContents,
   formatMessage,
-} from '../../../support/raft/core/message-format.js'
+} from '../../../support/raft/core/message-format.ts'
 
 /** Small enough to split a snapshot into several chunks. */
 const FETCH_BYTES = 100
@@ -49,12 +49,10 @@ class ScenarioNode {
   fetchedBytes = Buffer.alloc(0)
 
   readonly id: number
+  readonly membership: VoterHistory
 
-  constructor(
-    key: ReplicaKey,
-    readonly membership: VoterHistory,
-    bootstrapServers: readonly number[] = [],
-  ) {
+  constructor(key: ReplicaKey, membership: VoterHistory, bootstrapServers: readonly number[] = []) {
+    this.membership = membership
     this.id = key.id
     this.core = new RaftCore(
       {

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t from 'tap'
-import { ScenarioCluster } from './scenario-cluster.js'
+import { ScenarioCluster } from './scenario-cluster.ts'
 
 // Runs the Raft scenarios in scenarios/. A line that starts with `>` is a command, and the indented
 // lines below it are its complete expected trace. After an intended change, run

@@ -1,14 +1,14 @@
 import t from 'tap'
-import { ErrorCode } from '../../../../src/protocol/errors.js'
-import { defaultRaftConfig } from '../../../../src/raft/core/replica.js'
-import { encodeEntries, readControlState } from '../../../../src/raft/records.js'
-import { VoterHistory } from '../../../../src/raft/voter-history.js'
-import { KRAFT_VERSIONS, type VoterEndpoint, VoterSet } from '../../../../src/raft/voter-set.js'
+import { ErrorCode } from '../../../../src/protocol/errors.ts'
+import { defaultRaftConfig } from '../../../../src/raft/core/replica.ts'
+import { encodeEntries, readControlState } from '../../../../src/raft/records.ts'
+import { VoterHistory } from '../../../../src/raft/voter-history.ts'
+import { KRAFT_VERSIONS, type VoterEndpoint, VoterSet } from '../../../../src/raft/voter-set.ts'
 import {
   fetchRequest,
   fetchResponse,
   TestReplica,
-} from '../../../support/raft/core/replica-fixture.js'
+} from '../../../support/raft/core/replica-fixture.ts'
 
 // The scenarios cover accepted voter changes and most rejections.
 

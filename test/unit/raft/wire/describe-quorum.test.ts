@@ -1,8 +1,8 @@
 import t from 'tap'
-import type { RequestContext } from '../../../../src/network/handler.js'
-import { encodeToBuffer } from '../../../../src/protocol/codec/index.js'
-import { DescribeQuorumResponse } from '../../../../src/protocol/schema/describe-quorum.js'
-import { describeQuorum } from '../../../../src/raft/wire/describe-quorum.js'
+import type { RequestContext } from '../../../../src/network/handler.ts'
+import { encodeToBuffer } from '../../../../src/protocol/codec/index.ts'
+import { DescribeQuorumResponse } from '../../../../src/protocol/schema/describe-quorum.ts'
+import { describeQuorum } from '../../../../src/raft/wire/describe-quorum.ts'
 
 const replica = { replicaId: 1, replicaDirectoryId: 'directory-of-000000001', logEndOffset: 5 }
 const partition = {

@@ -1,6 +1,6 @@
 import t from 'tap'
-import { NO_DIRECTORY_ID, type Voter, VoterSet } from '../../../../src/raft/voter-set.js'
-import { EndpointResolver } from '../../../../src/raft/wire/endpoint-resolver.js'
+import { NO_DIRECTORY_ID, type Voter, VoterSet } from '../../../../src/raft/voter-set.ts'
+import { EndpointResolver } from '../../../../src/raft/wire/endpoint-resolver.ts'
 
 const LISTENER = 'CONTROLLER'
 

@@ -1,12 +1,12 @@
 import t from 'tap'
-import { decode, encodeToBuffer } from '../../../../src/protocol/codec/index.js'
-import { ErrorCode } from '../../../../src/protocol/errors.js'
-import { FetchResponse } from '../../../../src/protocol/schema/fetch.js'
-import type { RaftRequest, RaftResponse } from '../../../../src/raft/core/messages.js'
-import { buildDataBatch, entryBatches } from '../../../../src/raft/records.js'
-import { quorumApis } from '../../../../src/raft/wire/apis.js'
-import { assertMatch } from '../../../support/assert-match.js'
-import { fetchResponse } from '../../../support/raft/core/replica-fixture.js'
+import { decode, encodeToBuffer } from '../../../../src/protocol/codec/index.ts'
+import { ErrorCode } from '../../../../src/protocol/errors.ts'
+import { FetchResponse } from '../../../../src/protocol/schema/fetch.ts'
+import type { RaftRequest, RaftResponse } from '../../../../src/raft/core/messages.ts'
+import { buildDataBatch, entryBatches } from '../../../../src/raft/records.ts'
+import { quorumApis } from '../../../../src/raft/wire/apis.ts'
+import { assertMatch } from '../../../support/assert-match.ts'
+import { fetchResponse } from '../../../support/raft/core/replica-fixture.ts'
 
 const directory = (name: string) => Buffer.from(name.padEnd(16)).toString('base64url')
 const place = { epoch: 7, timestampMs: 1_700_000_000_000 }

@@ -1,10 +1,10 @@
 import t from 'tap'
-import { silentLogger } from '../../../../src/env/logger.js'
-import { parseBootstrapServers } from '../../../../src/raft/bootstrap-servers.js'
-import { VoterSet } from '../../../../src/raft/voter-set.js'
-import { NetworkTransport } from '../../../../src/raft/wire/network-transport.js'
-import { fetchRequest } from '../../../support/raft/core/replica-fixture.js'
-import { CLUSTER_ID, OBSERVER, QuorumOnTheWire } from './quorum-on-the-wire.js'
+import { silentLogger } from '../../../../src/env/logger.ts'
+import { parseBootstrapServers } from '../../../../src/raft/bootstrap-servers.ts'
+import { VoterSet } from '../../../../src/raft/voter-set.ts'
+import { NetworkTransport } from '../../../../src/raft/wire/network-transport.ts'
+import { fetchRequest } from '../../../support/raft/core/replica-fixture.ts'
+import { CLUSTER_ID, OBSERVER, QuorumOnTheWire } from './quorum-on-the-wire.ts'
 
 t.test(
   "a new node learns the leader's address from a bootstrap server that is a follower",

@@ -1,10 +1,10 @@
 import t from 'tap'
-import { ErrorCode } from '../../../../src/protocol/errors.js'
-import type { Snapshot } from '../../../../src/raft/client.js'
-import { defaultRaftConfig } from '../../../../src/raft/core/replica.js'
-import { assertMatch } from '../../../support/assert-match.js'
-import type { Teardown } from '../../../support/teardown.js'
-import { OBSERVER, QuorumOnTheWire } from './quorum-on-the-wire.js'
+import { ErrorCode } from '../../../../src/protocol/errors.ts'
+import type { Snapshot } from '../../../../src/raft/client.ts'
+import { defaultRaftConfig } from '../../../../src/raft/core/replica.ts'
+import { assertMatch } from '../../../support/assert-match.ts'
+import type { Teardown } from '../../../support/teardown.ts'
+import { OBSERVER, QuorumOnTheWire } from './quorum-on-the-wire.ts'
 
 /** Starts three voters. */
 async function startQuorum(t: Teardown): Promise<QuorumOnTheWire> {

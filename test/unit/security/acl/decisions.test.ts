@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import t from 'tap'
-import { firstDifference } from '../../../support/authorizer/decisions.js'
-import { querySets } from '../../../support/authorizer/queries.js'
+import { firstDifference } from '../../../support/authorizer/decisions.ts'
+import { querySets } from '../../../support/authorizer/queries.ts'
 
 t.test('10,000 authorization decisions match Apache Kafka', async (t) => {
   const text = readFileSync('test/golden/acl-decisions.json', 'utf8')

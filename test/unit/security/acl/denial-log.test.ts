@@ -1,14 +1,14 @@
 import t from 'tap'
-import { silentLogger } from '../../../../src/env/logger.js'
-import { VirtualClock } from '../../../../src/env/time/virtual-clock.js'
+import { silentLogger } from '../../../../src/env/logger.ts'
+import { VirtualClock } from '../../../../src/env/time/virtual-clock.ts'
 import {
   type Denial,
   DenialLog,
   MAX_DENIALS,
   PERIOD_MS,
-} from '../../../../src/security/acl/denial-log.js'
-import { AclOperation, ResourceType } from '../../../../src/security/authorizer.js'
-import { assertMatch } from '../../../support/assert-match.js'
+} from '../../../../src/security/acl/denial-log.ts'
+import { AclOperation, ResourceType } from '../../../../src/security/authorizer.ts'
+import { assertMatch } from '../../../support/assert-match.ts'
 
 const DENIAL: Denial = {
   subject: { principal: 'User:a', clientAddress: '::1', apiKey: 0 },

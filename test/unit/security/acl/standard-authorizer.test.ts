@@ -1,12 +1,12 @@
 import t from 'tap'
-import { type Acl, AclIndex } from '../../../../src/metadata/acl-index.js'
-import { StandardAuthorizer } from '../../../../src/security/acl/standard-authorizer.js'
+import { type Acl, AclIndex } from '../../../../src/metadata/acl-index.ts'
+import { StandardAuthorizer } from '../../../../src/security/acl/standard-authorizer.ts'
 import {
   AclOperation,
   ResourceType,
   type Subject,
   THIS_NODE,
-} from '../../../../src/security/authorizer.js'
+} from '../../../../src/security/authorizer.ts'
 
 const { READ, WRITE, DESCRIBE, DESCRIBE_CONFIGS, ALTER_CONFIGS, DELETE } = AclOperation
 const { TOPIC, GROUP } = ResourceType

@@ -3,8 +3,8 @@ import { once } from 'node:events'
 import type { AddressInfo } from 'node:net'
 import { connect, createServer } from 'node:tls'
 import t, { type Test } from 'tap'
-import type { Identity } from '../../../../src/security/authority/authority.js'
-import { Authority, EXPIRED_VALIDITY } from '../../../../src/security/authority/authority.js'
+import type { Identity } from '../../../../src/security/authority/authority.ts'
+import { Authority, EXPIRED_VALIDITY } from '../../../../src/security/authority/authority.ts'
 
 const authority = Authority.create()
 const HOSTS = ['localhost', 'kafka.example', '127.0.0.1', '::1']

@@ -1,7 +1,7 @@
 import t from 'tap'
-import { quotaEntity } from '../../../../src/metadata/client-quota.js'
-import { ClientLimits } from '../../../../src/security/quota/client-limits.js'
-import { ClientUsage, MAX_CLIENTS } from '../../../../src/security/quota/client-usage.js'
+import { quotaEntity } from '../../../../src/metadata/client-quota.ts'
+import { ClientLimits } from '../../../../src/security/quota/client-limits.ts'
+import { ClientUsage, MAX_CLIENTS } from '../../../../src/security/quota/client-usage.ts'
 
 type Names = readonly [user: string | null | undefined, clientId: string | null | undefined]
 

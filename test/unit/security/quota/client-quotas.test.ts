@@ -1,16 +1,16 @@
 import t from 'tap'
-import { BrokerConfig } from '../../../../src/metadata/config/broker-config.js'
-import { singleNodeProperties } from '../../../../src/metadata/config/defaults.js'
-import { MetadataState } from '../../../../src/metadata/metadata-state.js'
+import { BrokerConfig } from '../../../../src/metadata/config/broker-config.ts'
+import { singleNodeProperties } from '../../../../src/metadata/config/defaults.ts'
+import { MetadataState } from '../../../../src/metadata/metadata-state.ts'
 import {
   type HandlerResponse,
   NO_RESPONSE,
   type RequestContext,
-} from '../../../../src/network/handler.js'
-import { ApiKey } from '../../../../src/protocol/api-keys.js'
-import { ClientQuotas } from '../../../../src/security/quota/client-quotas.js'
-import { newPeer } from '../../../support/broker/data-plane-fixture.js'
-import { ManualClock } from '../../../support/storage/storage-fixture.js'
+} from '../../../../src/network/handler.ts'
+import { ApiKey } from '../../../../src/protocol/api-keys.ts'
+import { ClientQuotas } from '../../../../src/security/quota/client-quotas.ts'
+import { newPeer } from '../../../support/broker/data-plane-fixture.ts'
+import { ManualClock } from '../../../support/storage/storage-fixture.ts'
 
 /** Quotas of the client `app`, with simulated request durations. */
 class QuotaFixture {

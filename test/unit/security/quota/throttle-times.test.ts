@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t from 'tap'
-import { TokenBucket } from '../../../../src/security/quota/mutation-quota.js'
-import { SampledRate } from '../../../../src/util/sampled-rate.js'
+import { TokenBucket } from '../../../../src/security/quota/mutation-quota.ts'
+import { SampledRate } from '../../../../src/util/sampled-rate.ts'
 
 interface Golden {
   readonly kind: 'rate' | 'bucket'

@@ -1,6 +1,6 @@
 import t from 'tap'
-import { parseInitialResponse } from '../../../../src/security/sasl/oauth/initial-response.js'
-import { extensionOf, parseClientFirst } from '../../../../src/security/sasl/scram/messages.js'
+import { parseInitialResponse } from '../../../../src/security/sasl/oauth/initial-response.ts'
+import { extensionOf, parseClientFirst } from '../../../../src/security/sasl/scram/messages.ts'
 
 t.test('the last value of a repeated extension wins', async (t) => {
   const first = parseClientFirst(Buffer.from('n,,n=alice,r=abc,a=1,xa=2,a=3=4,b=5'))

@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs'
 import t from 'tap'
-import { systemRandom } from '../../../../src/env/random.js'
-import { looksLikeToken } from '../../../../src/protocol/mistakes/credentials.js'
-import { iamExchange } from '../../../../src/security/sasl/iam/exchange.js'
-import { parseIamUsers } from '../../../../src/security/sasl/iam/users.js'
+import { systemRandom } from '../../../../src/env/random.ts'
+import { looksLikeToken } from '../../../../src/protocol/mistakes/credentials.ts'
+import { iamExchange } from '../../../../src/security/sasl/iam/exchange.ts'
+import { parseIamUsers } from '../../../../src/security/sasl/iam/users.ts'
 
 /** Signed at {@link SIGNED_AT_MS} by AWS's JavaScript signer (the URL) and the kafkajs plug-in (the payload). */
 const { url, payload } = JSON.parse(readFileSync('test/golden/msk-iam.json', 'utf8'))

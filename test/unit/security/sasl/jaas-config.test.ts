@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs'
 import t from 'tap'
-import { parseJaasConfig, parseJaasFile } from '../../../../src/security/sasl/jaas-config.js'
+import { parseJaasConfig, parseJaasFile } from '../../../../src/security/sasl/jaas-config.ts'
 
 type ParseResult = { readonly name: string; readonly options: Record<string, string> } | string
 

@@ -3,10 +3,10 @@ import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { exportJWK, generateKeyPair } from 'jose'
 import t from 'tap'
-import { silentLogger } from '../../../../src/env/logger.js'
-import { RemoteKeys } from '../../../../src/security/sasl/oauth/remote-keys.js'
-import { ManualClock } from '../../../support/storage/storage-fixture.js'
-import type { Teardown } from '../../../support/teardown.js'
+import { silentLogger } from '../../../../src/env/logger.ts'
+import { RemoteKeys } from '../../../../src/security/sasl/oauth/remote-keys.ts'
+import { ManualClock } from '../../../support/storage/storage-fixture.ts'
+import type { Teardown } from '../../../support/teardown.ts'
 
 const REFRESH_MS = 3_600_000
 const NO_KEY = { code: 'ERR_JWKS_NO_MATCHING_KEY' }

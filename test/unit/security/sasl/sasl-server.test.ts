@@ -1,23 +1,23 @@
 import t from 'tap'
-import { saslAuthenticate } from '../../../../src/broker/api/sasl-authenticate.js'
-import { saslHandshake } from '../../../../src/broker/api/sasl-handshake.js'
-import { type Logger, silentLogger } from '../../../../src/env/logger.js'
-import { VirtualClock } from '../../../../src/env/time/virtual-clock.js'
-import { ApiKey } from '../../../../src/protocol/api-keys.js'
-import { decodeResponseFrame } from '../../../../src/protocol/codec/headers.js'
-import { SaslAuthenticateResponse } from '../../../../src/protocol/schema/sasl-authenticate.js'
-import { NO_TOKEN } from '../../../../src/security/sasl/exchange.js'
-import { plainServer } from '../../../../src/security/sasl/plain.js'
-import { SaslServer } from '../../../../src/security/sasl/sasl-server.js'
-import { newPeer } from '../../../support/broker/data-plane-fixture.js'
+import { saslAuthenticate } from '../../../../src/broker/api/sasl-authenticate.ts'
+import { saslHandshake } from '../../../../src/broker/api/sasl-handshake.ts'
+import { type Logger, silentLogger } from '../../../../src/env/logger.ts'
+import { VirtualClock } from '../../../../src/env/time/virtual-clock.ts'
+import { ApiKey } from '../../../../src/protocol/api-keys.ts'
+import { decodeResponseFrame } from '../../../../src/protocol/codec/headers.ts'
+import { SaslAuthenticateResponse } from '../../../../src/protocol/schema/sasl-authenticate.ts'
+import { NO_TOKEN } from '../../../../src/security/sasl/exchange.ts'
+import { plainServer } from '../../../../src/security/sasl/plain.ts'
+import { SaslServer } from '../../../../src/security/sasl/sasl-server.ts'
+import { newPeer } from '../../../support/broker/data-plane-fixture.ts'
 import {
   type RawClient,
   requestFrame,
   type ServerUnderTest,
   serverWith,
-} from '../../../support/network/server-fixture.js'
-import type { Teardown } from '../../../support/teardown.js'
-import { until } from '../../../support/until.js'
+} from '../../../support/network/server-fixture.ts'
+import type { Teardown } from '../../../support/teardown.ts'
+import { until } from '../../../support/until.ts'
 
 const DELAY_MS = 3000
 const SESSION_MS = 60_000

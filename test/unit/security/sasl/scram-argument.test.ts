@@ -1,7 +1,7 @@
 import t from 'tap'
-import { seededRandom } from '../../../../src/env/random.js'
-import { saltedPassword } from '../../../../src/security/sasl/scram/formulas.js'
-import { parseScramArgument } from '../../../../src/security/sasl/scram/scram-argument.js'
+import { seededRandom } from '../../../../src/env/random.ts'
+import { saltedPassword } from '../../../../src/security/sasl/scram/formulas.ts'
+import { parseScramArgument } from '../../../../src/security/sasl/scram/scram-argument.ts'
 
 const random = seededRandom(7)
 const parse = (text: string) => parseScramArgument(text, random)

@@ -1,7 +1,7 @@
 import { createHash, createHmac } from 'node:crypto'
 import t from 'tap'
-import { systemRandom } from '../../../../src/env/random.js'
-import { scramServer } from '../../../../src/security/sasl/scram/server.js'
+import { systemRandom } from '../../../../src/env/random.ts'
+import { scramServer } from '../../../../src/security/sasl/scram/server.ts'
 
 const clientKey = Buffer.alloc(32, 1)
 const storedKey = createHash('sha256').update(clientKey).digest()

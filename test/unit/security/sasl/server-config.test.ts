@@ -1,19 +1,19 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t from 'tap'
-import { silentLogger } from '../../../../src/env/logger.js'
-import { systemRandom } from '../../../../src/env/random.js'
-import { systemClocks } from '../../../../src/env/time/clock.js'
-import { BrokerConfig } from '../../../../src/metadata/config/broker-config.js'
-import { singleNodeProperties } from '../../../../src/metadata/config/defaults.js'
+import { silentLogger } from '../../../../src/env/logger.ts'
+import { systemRandom } from '../../../../src/env/random.ts'
+import { systemClocks } from '../../../../src/env/time/clock.ts'
+import { BrokerConfig } from '../../../../src/metadata/config/broker-config.ts'
+import { singleNodeProperties } from '../../../../src/metadata/config/defaults.ts'
 import {
   nodeLogin,
   reportUnusedIamUsers,
   saslServer,
   serverModules,
-} from '../../../../src/security/sasl/server-config.js'
-import { containing } from '../../../support/assert-match.js'
-import { temporaryDirectory } from '../../../support/teardown.js'
+} from '../../../../src/security/sasl/server-config.ts'
+import { containing } from '../../../support/assert-match.ts'
+import { temporaryDirectory } from '../../../support/teardown.ts'
 
 const MODULE = 'org.apache.kafka.common.security.plain.PlainLoginModule'
 const PREFIX = 'listener.name.outside.plain.'

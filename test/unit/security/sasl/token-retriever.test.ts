@@ -5,16 +5,16 @@ import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { pathToFileURL } from 'node:url'
 import t from 'tap'
-import { silentLogger } from '../../../../src/env/logger.js'
-import { brokerConfigs } from '../../../../src/metadata/config/broker-configs.js'
-import { Config } from '../../../../src/metadata/config/config.js'
-import { singleNodeProperties } from '../../../../src/metadata/config/defaults.js'
+import { silentLogger } from '../../../../src/env/logger.ts'
+import { brokerConfigs } from '../../../../src/metadata/config/broker-configs.ts'
+import { Config } from '../../../../src/metadata/config/config.ts'
+import { singleNodeProperties } from '../../../../src/metadata/config/defaults.ts'
 import {
   tokenRetriever,
   withPreviousToken,
-} from '../../../../src/security/sasl/oauth/token-retriever.js'
-import { ManualClock } from '../../../support/storage/storage-fixture.js'
-import { temporaryDirectory } from '../../../support/teardown.js'
+} from '../../../../src/security/sasl/oauth/token-retriever.ts'
+import { ManualClock } from '../../../support/storage/storage-fixture.ts'
+import { temporaryDirectory } from '../../../support/teardown.ts'
 
 const CREDENTIALS = 'sasl.oauthbearer.client.credentials.client'
 

@@ -1,10 +1,10 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t from 'tap'
-import { distinguishedName } from '../../../../src/security/tls/distinguished-name.js'
-import { PrincipalMapping } from '../../../../src/security/tls/principal-mapping.js'
-import { nameOf } from '../../../../src/security/x509/certificate.js'
-import { decode } from '../../../../src/security/x509/der.js'
+import { distinguishedName } from '../../../../src/security/tls/distinguished-name.ts'
+import { PrincipalMapping } from '../../../../src/security/tls/principal-mapping.ts'
+import { nameOf } from '../../../../src/security/x509/certificate.ts'
+import { decode } from '../../../../src/security/x509/der.ts'
 
 /** A line of the golden file: a subject, or a name and rules for it. */
 interface Golden {

@@ -3,16 +3,16 @@ import { once } from 'node:events'
 import { createServer } from 'node:net'
 import { type ConnectionOptions, connect, TLSSocket } from 'node:tls'
 import t from 'tap'
-import { brokerConfigs } from '../../../../src/metadata/config/broker-configs.js'
-import { Config } from '../../../../src/metadata/config/config.js'
-import { Authority } from '../../../../src/security/authority/authority.js'
-import { configuredStores } from '../../../../src/security/tls/configured-stores.js'
+import { brokerConfigs } from '../../../../src/metadata/config/broker-configs.ts'
+import { Config } from '../../../../src/metadata/config/config.ts'
+import { Authority } from '../../../../src/security/authority/authority.ts'
+import { configuredStores } from '../../../../src/security/tls/configured-stores.ts'
 import {
   opensslNames,
   secureContext,
   selectKeys,
-} from '../../../../src/security/tls/secure-context.js'
-import type { Teardown } from '../../../support/teardown.js'
+} from '../../../../src/security/tls/secure-context.ts'
+import type { Teardown } from '../../../support/teardown.ts'
 
 const authority = Authority.create()
 const { key, certificate } = authority.forServer(['localhost'])

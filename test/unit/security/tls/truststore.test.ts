@@ -1,8 +1,8 @@
 import { X509Certificate } from 'node:crypto'
 import forge from 'node-forge'
 import t from 'tap'
-import { Authority } from '../../../../src/security/authority/authority.js'
-import { truststore } from '../../../../src/security/tls/stores/truststore.js'
+import { Authority } from '../../../../src/security/authority/authority.ts'
+import { truststore } from '../../../../src/security/tls/stores/truststore.ts'
 
 t.test('a truststore opens with its password and contains the certificate', async (t) => {
   const authority = Authority.create()

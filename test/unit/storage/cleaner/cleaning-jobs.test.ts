@@ -1,13 +1,13 @@
 import { createHash } from 'node:crypto'
 import t from 'tap'
-import { MemoryDisk } from '../../../../src/env/disk/memory-disk.js'
-import { seededRandom } from '../../../../src/env/random.js'
+import { MemoryDisk } from '../../../../src/env/disk/memory-disk.ts'
+import { seededRandom } from '../../../../src/env/random.ts'
 import {
   type Executor,
   ExecutorFullError,
   inlineExecutor,
-} from '../../../../src/env/threads/executor.js'
-import { openExecutor } from '../../../../src/node/open-executor.js'
+} from '../../../../src/env/threads/executor.ts'
+import { openExecutor } from '../../../../src/node/open-executor.ts'
 import {
   batchesOf,
   batchSize,
@@ -16,21 +16,21 @@ import {
   deleteHorizonMs,
   isChecksumValid,
   setBaseOffset,
-} from '../../../../src/protocol/records/batch.js'
-import { cleanBatches } from '../../../../src/storage/cleaner/batch-cleaner.js'
-import { DEFAULT_CLEANER_CONFIG } from '../../../../src/storage/cleaner/cleaner-config.js'
-import { KeyHash } from '../../../../src/storage/cleaner/key-hash.js'
-import { noteKeys } from '../../../../src/storage/cleaner/key-notes.js'
-import { offsetTable } from '../../../../src/storage/cleaner/offset-map.js'
-import type { PartitionLog } from '../../../../src/storage/log/partition-log.js'
-import { assertMatch } from '../../../support/assert-match.js'
+} from '../../../../src/protocol/records/batch.ts'
+import { cleanBatches } from '../../../../src/storage/cleaner/batch-cleaner.ts'
+import { DEFAULT_CLEANER_CONFIG } from '../../../../src/storage/cleaner/cleaner-config.ts'
+import { KeyHash } from '../../../../src/storage/cleaner/key-hash.ts'
+import { noteKeys } from '../../../../src/storage/cleaner/key-notes.ts'
+import { offsetTable } from '../../../../src/storage/cleaner/offset-map.ts'
+import type { PartitionLog } from '../../../../src/storage/log/partition-log.ts'
+import { assertMatch } from '../../../support/assert-match.ts'
 import {
   BACKOFF_MS,
   copiedRecords,
   keyed,
   nextTurn,
   readCommitted,
-} from '../../../support/storage/cleaner/cleaner-fixture.js'
+} from '../../../support/storage/cleaner/cleaner-fixture.ts'
 import {
   append,
   logConfig,
@@ -41,7 +41,7 @@ import {
   START_MS,
   startManager,
   TOPIC_ID,
-} from '../../../support/storage/storage-fixture.js'
+} from '../../../support/storage/storage-fixture.ts'
 
 const random = seededRandom(3)
 /** Random text that stays large when compressed. */

@@ -1,21 +1,21 @@
 import t from 'tap'
-import { type Disk, DiskError, type DiskFile } from '../../../../src/env/disk/disk.js'
-import { seededRandom } from '../../../../src/env/random.js'
-import { SimulatedDisk } from '../../../../src/env/simulated/simulated-disk.js'
-import { VirtualClock } from '../../../../src/env/time/virtual-clock.js'
-import { DEFAULT_CLEANER_CONFIG } from '../../../../src/storage/cleaner/cleaner-config.js'
-import { openLogManager } from '../../../../src/storage/directories/disk-log-manager.js'
-import type { LogManager } from '../../../../src/storage/directories/log-manager.js'
-import type { Log } from '../../../../src/storage/log/log.js'
-import type { PartitionLog } from '../../../../src/storage/log/partition-log.js'
-import { ProcessClock } from '../../../support/process-clock.js'
-import { ciOrSoak } from '../../../support/soak.js'
+import { type Disk, DiskError, type DiskFile } from '../../../../src/env/disk/disk.ts'
+import { seededRandom } from '../../../../src/env/random.ts'
+import { SimulatedDisk } from '../../../../src/env/simulated/simulated-disk.ts'
+import { VirtualClock } from '../../../../src/env/time/virtual-clock.ts'
+import { DEFAULT_CLEANER_CONFIG } from '../../../../src/storage/cleaner/cleaner-config.ts'
+import { openLogManager } from '../../../../src/storage/directories/disk-log-manager.ts'
+import type { LogManager } from '../../../../src/storage/directories/log-manager.ts'
+import type { Log } from '../../../../src/storage/log/log.ts'
+import type { PartitionLog } from '../../../../src/storage/log/partition-log.ts'
+import { ProcessClock } from '../../../support/process-clock.ts'
+import { ciOrSoak } from '../../../support/soak.ts'
 import {
   type ConsumedRecord,
   endTxn,
   keyed,
   readCommitted,
-} from '../../../support/storage/cleaner/cleaner-fixture.js'
+} from '../../../support/storage/cleaner/cleaner-fixture.ts'
 import {
   append,
   logConfig,
@@ -24,7 +24,7 @@ import {
   namesIn,
   START_MS,
   TOPIC_ID,
-} from '../../../support/storage/storage-fixture.js'
+} from '../../../support/storage/storage-fixture.ts'
 
 /** The number of random outcomes for unsynced data at each crash point. */
 const SEEDS = ciOrSoak(1, 3)

@@ -1,16 +1,16 @@
 import t from 'tap'
-import { DiskError, type DiskFile } from '../../../../src/env/disk/disk.js'
-import { MemoryDisk } from '../../../../src/env/disk/memory-disk.js'
-import { deleteHorizonMs } from '../../../../src/protocol/records/batch.js'
+import { DiskError, type DiskFile } from '../../../../src/env/disk/disk.ts'
+import { MemoryDisk } from '../../../../src/env/disk/memory-disk.ts'
+import { deleteHorizonMs } from '../../../../src/protocol/records/batch.ts'
 import {
   type CleanerConfig,
   DEFAULT_CLEANER_CONFIG,
-} from '../../../../src/storage/cleaner/cleaner-config.js'
-import { OffsetMap, offsetTable } from '../../../../src/storage/cleaner/offset-map.js'
-import type { LogManager } from '../../../../src/storage/directories/log-manager.js'
-import type { Log } from '../../../../src/storage/log/log.js'
-import type { LogConfig } from '../../../../src/storage/log/log-config.js'
-import type { PartitionLog } from '../../../../src/storage/log/partition-log.js'
+} from '../../../../src/storage/cleaner/cleaner-config.ts'
+import { OffsetMap, offsetTable } from '../../../../src/storage/cleaner/offset-map.ts'
+import type { LogManager } from '../../../../src/storage/directories/log-manager.ts'
+import type { Log } from '../../../../src/storage/log/log.ts'
+import type { LogConfig } from '../../../../src/storage/log/log-config.ts'
+import type { PartitionLog } from '../../../../src/storage/log/partition-log.ts'
 import {
   BACKOFF_MS,
   clean,
@@ -18,7 +18,7 @@ import {
   keyed,
   nextTurn,
   readCommitted,
-} from '../../../support/storage/cleaner/cleaner-fixture.js'
+} from '../../../support/storage/cleaner/cleaner-fixture.ts'
 import {
   append,
   logConfig,
@@ -30,7 +30,7 @@ import {
   START_MS,
   startManager,
   TOPIC_ID,
-} from '../../../support/storage/storage-fixture.js'
+} from '../../../support/storage/storage-fixture.ts'
 
 const FIRST = '/data/pets-0/00000000000000000000'
 const compact = {

@@ -1,12 +1,12 @@
 import t from 'tap'
-import { MemoryDisk } from '../../../../src/env/disk/memory-disk.js'
-import { type Random, seededRandom } from '../../../../src/env/random.js'
-import { CompressionType } from '../../../../src/protocol/records/batch.js'
-import { DEFAULT_CLEANER_CONFIG } from '../../../../src/storage/cleaner/cleaner-config.js'
-import type { LogManager } from '../../../../src/storage/directories/log-manager.js'
-import type { Log } from '../../../../src/storage/log/log.js'
-import type { PartitionLog } from '../../../../src/storage/log/partition-log.js'
-import { ciOrSoak } from '../../../support/soak.js'
+import { MemoryDisk } from '../../../../src/env/disk/memory-disk.ts'
+import { type Random, seededRandom } from '../../../../src/env/random.ts'
+import { CompressionType } from '../../../../src/protocol/records/batch.ts'
+import { DEFAULT_CLEANER_CONFIG } from '../../../../src/storage/cleaner/cleaner-config.ts'
+import type { LogManager } from '../../../../src/storage/directories/log-manager.ts'
+import type { Log } from '../../../../src/storage/log/log.ts'
+import type { PartitionLog } from '../../../../src/storage/log/partition-log.ts'
+import { ciOrSoak } from '../../../support/soak.ts'
 import {
   BACKOFF_MS,
   type ConsumedRecord,
@@ -15,7 +15,7 @@ import {
   endTxn,
   keyed,
   readCommitted,
-} from '../../../support/storage/cleaner/cleaner-fixture.js'
+} from '../../../support/storage/cleaner/cleaner-fixture.ts'
 import {
   append,
   logConfig,
@@ -26,7 +26,7 @@ import {
   namesIn,
   startManager,
   TOPIC_ID,
-} from '../../../support/storage/storage-fixture.js'
+} from '../../../support/storage/storage-fixture.ts'
 
 const SEEDS = ciOrSoak(8, 25)
 const STEPS = 250
@@ -110,12 +110,15 @@ class Fixture {
   #count = 0
   /** The time to add to the clock at the next cleaning. */
   #pendingMs = 0
+  readonly random: Random
+  disk: MemoryDisk
+  readonly dedupeBufferBytes: number
 
-  private constructor(
-    readonly random: Random,
-    public disk: MemoryDisk,
-    readonly dedupeBufferBytes: number,
-  ) {}
+  private constructor(random: Random, disk: MemoryDisk, dedupeBufferBytes: number) {
+    this.random = random
+    this.disk = disk
+    this.dedupeBufferBytes = dedupeBufferBytes
+  }
 
   manager!: LogManager
   log!: Log

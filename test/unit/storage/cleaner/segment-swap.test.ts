@@ -1,10 +1,10 @@
 import t from 'tap'
-import { type DiskCallback, DiskError } from '../../../../src/env/disk/disk.js'
-import { MemoryDisk } from '../../../../src/env/disk/memory-disk.js'
-import { DEFAULT_CLEANER_CONFIG } from '../../../../src/storage/cleaner/cleaner-config.js'
-import type { Log } from '../../../../src/storage/log/log.js'
-import type { PartitionLog } from '../../../../src/storage/log/partition-log.js'
-import { completed } from '../../../../src/util/completed.js'
+import { type DiskCallback, DiskError } from '../../../../src/env/disk/disk.ts'
+import { MemoryDisk } from '../../../../src/env/disk/memory-disk.ts'
+import { DEFAULT_CLEANER_CONFIG } from '../../../../src/storage/cleaner/cleaner-config.ts'
+import type { Log } from '../../../../src/storage/log/log.ts'
+import type { PartitionLog } from '../../../../src/storage/log/partition-log.ts'
+import { completed } from '../../../../src/util/completed.ts'
 import {
   BACKOFF_MS,
   clean,
@@ -12,7 +12,7 @@ import {
   keyed,
   nextTurn,
   readCommitted,
-} from '../../../support/storage/cleaner/cleaner-fixture.js'
+} from '../../../support/storage/cleaner/cleaner-fixture.ts'
 import {
   append,
   logConfig,
@@ -23,7 +23,7 @@ import {
   namesIn,
   startManager,
   TOPIC_ID,
-} from '../../../support/storage/storage-fixture.js'
+} from '../../../support/storage/storage-fixture.ts'
 
 const DIRECTORY = '/data/pets-0'
 const config = logConfig({

@@ -1,11 +1,11 @@
 import { join } from 'node:path'
 import t from 'tap'
-import type { Disk } from '../../../../src/env/disk/disk.js'
-import { MemoryDisk } from '../../../../src/env/disk/memory-disk.js'
-import { NodeDisk } from '../../../../src/env/disk/node-disk.js'
-import { ErrorCode } from '../../../../src/protocol/errors.js'
-import { openLogManager } from '../../../../src/storage/directories/disk-log-manager.js'
-import { assertMatch } from '../../../support/assert-match.js'
+import type { Disk } from '../../../../src/env/disk/disk.ts'
+import { MemoryDisk } from '../../../../src/env/disk/memory-disk.ts'
+import { NodeDisk } from '../../../../src/env/disk/node-disk.ts'
+import { ErrorCode } from '../../../../src/protocol/errors.ts'
+import { openLogManager } from '../../../../src/storage/directories/disk-log-manager.ts'
+import { assertMatch } from '../../../support/assert-match.ts'
 import {
   append,
   batchOf,
@@ -19,9 +19,9 @@ import {
   startManager,
   TOPIC_ID,
   valuesOf,
-} from '../../../support/storage/storage-fixture.js'
-import { type Teardown, temporaryDirectory } from '../../../support/teardown.js'
-import { until } from '../../../support/until.js'
+} from '../../../support/storage/storage-fixture.ts'
+import { type Teardown, temporaryDirectory } from '../../../support/teardown.ts'
+import { until } from '../../../support/until.ts'
 
 /** A disk and an absent directory on it. */
 interface Backend {

@@ -1,7 +1,7 @@
 import t from 'tap'
-import { seededRandom } from '../../../../src/env/random.js'
-import { SimulatedMachine } from '../../../support/storage/simulated-machine.js'
-import { logConfig, namesIn, TOPIC_ID } from '../../../support/storage/storage-fixture.js'
+import { seededRandom } from '../../../../src/env/random.ts'
+import { SimulatedMachine } from '../../../support/storage/simulated-machine.ts'
+import { logConfig, namesIn, TOPIC_ID } from '../../../support/storage/storage-fixture.ts'
 
 t.test('empty logs get their directories and checkpoint entries in the background', async (t) => {
   const machine = new SimulatedMachine(seededRandom(1))

@@ -1,11 +1,11 @@
 import t from 'tap'
-import type { Disk } from '../../../../src/env/disk/disk.js'
-import { MemoryDisk } from '../../../../src/env/disk/memory-disk.js'
-import type { LogManager } from '../../../../src/storage/directories/log-manager.js'
-import { TransactionIndex } from '../../../../src/storage/index/transaction-index.js'
-import type { Log } from '../../../../src/storage/log/log.js'
-import { assertMatch } from '../../../support/assert-match.js'
-import { copyOf, endTxn, keyed } from '../../../support/storage/cleaner/cleaner-fixture.js'
+import type { Disk } from '../../../../src/env/disk/disk.ts'
+import { MemoryDisk } from '../../../../src/env/disk/memory-disk.ts'
+import type { LogManager } from '../../../../src/storage/directories/log-manager.ts'
+import { TransactionIndex } from '../../../../src/storage/index/transaction-index.ts'
+import type { Log } from '../../../../src/storage/log/log.ts'
+import { assertMatch } from '../../../support/assert-match.ts'
+import { copyOf, endTxn, keyed } from '../../../support/storage/cleaner/cleaner-fixture.ts'
 import {
   abortedTransactionsOf,
   append,
@@ -15,7 +15,7 @@ import {
   namesIn,
   startManager,
   TOPIC_ID,
-} from '../../../support/storage/storage-fixture.js'
+} from '../../../support/storage/storage-fixture.ts'
 
 const LOG = '/data/pets-0'
 const config = logConfig({ segmentBytes: 400, indexIntervalBytes: 100, retentionMs: -1 })

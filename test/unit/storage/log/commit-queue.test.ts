@@ -1,7 +1,7 @@
 import t from 'tap'
-import { ErrorCode, KafkaError } from '../../../../src/protocol/errors.js'
-import { CommitQueue } from '../../../../src/storage/log/commit-queue.js'
-import { ManualClock } from '../../../support/storage/storage-fixture.js'
+import { ErrorCode, KafkaError } from '../../../../src/protocol/errors.ts'
+import { CommitQueue } from '../../../../src/storage/log/commit-queue.ts'
+import { ManualClock } from '../../../support/storage/storage-fixture.ts'
 
 t.test('a waiter may retry after a timeout, and all waiters share one timer', async (t) => {
   const clock = new ManualClock()

@@ -1,16 +1,16 @@
 import t from 'tap'
-import { MemoryDisk } from '../../../../src/env/disk/memory-disk.js'
-import { ErrorCode } from '../../../../src/protocol/errors.js'
-import { CompressionType } from '../../../../src/protocol/records/batch.js'
-import { buildBatch } from '../../../../src/protocol/records/builder.js'
+import { MemoryDisk } from '../../../../src/env/disk/memory-disk.ts'
+import { ErrorCode } from '../../../../src/protocol/errors.ts'
+import { CompressionType } from '../../../../src/protocol/records/batch.ts'
+import { buildBatch } from '../../../../src/protocol/records/builder.ts'
 import {
   FOLLOWED_WRITES,
   FULL_FOLLOWED_GROUP_BYTES,
   FULL_GROUP,
   FULL_GROUP_BYTES,
-} from '../../../../src/storage/log/append-queue.js'
-import { AppendOrigin, type Log } from '../../../../src/storage/log/log.js'
-import { assertMatch } from '../../../support/assert-match.js'
+} from '../../../../src/storage/log/append-queue.ts'
+import { AppendOrigin, type Log } from '../../../../src/storage/log/log.ts'
+import { assertMatch } from '../../../support/assert-match.ts'
 import {
   append,
   batchOf,
@@ -26,7 +26,7 @@ import {
   startManager,
   TOPIC_ID,
   valuesOf,
-} from '../../../support/storage/storage-fixture.js'
+} from '../../../support/storage/storage-fixture.ts'
 
 const padded = (i: number) => `${i}`.padEnd(100, '.')
 const flush = (log: Log) =>

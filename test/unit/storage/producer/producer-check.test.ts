@@ -1,9 +1,9 @@
 import t from 'tap'
-import { ErrorCode, type KafkaError } from '../../../../src/protocol/errors.js'
-import { buildEndTxnMarker, ControlRecordType } from '../../../../src/protocol/records/index.js'
-import type { LogManagerOptions } from '../../../../src/storage/directories/log-manager.js'
-import { AppendOrigin, type Log, type TransactionContext } from '../../../../src/storage/log/log.js'
-import type { VerificationGuard } from '../../../../src/storage/producer/transaction-verification.js'
+import { ErrorCode, type KafkaError } from '../../../../src/protocol/errors.ts'
+import { buildEndTxnMarker, ControlRecordType } from '../../../../src/protocol/records/index.ts'
+import type { LogManagerOptions } from '../../../../src/storage/directories/log-manager.ts'
+import { AppendOrigin, type Log, type TransactionContext } from '../../../../src/storage/log/log.ts'
+import type { VerificationGuard } from '../../../../src/storage/producer/transaction-verification.ts'
 import {
   type BatchOptions,
   batchOf,
@@ -14,8 +14,8 @@ import {
   START_MS,
   startManager,
   TOPIC_ID,
-} from '../../../support/storage/storage-fixture.js'
-import type { Teardown } from '../../../support/teardown.js'
+} from '../../../support/storage/storage-fixture.ts'
+import type { Teardown } from '../../../support/teardown.ts'
 
 const PRODUCER = 5
 const HOUR_MS = 3_600_000

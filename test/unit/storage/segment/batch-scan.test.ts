@@ -1,7 +1,7 @@
 import t from 'tap'
-import { MemoryDisk } from '../../../../src/env/disk/memory-disk.js'
-import { scanBatches } from '../../../../src/storage/segment/batch-scan.js'
-import { batchOf, MEGABYTE } from '../../../support/storage/storage-fixture.js'
+import { MemoryDisk } from '../../../../src/env/disk/memory-disk.ts'
+import { scanBatches } from '../../../../src/storage/segment/batch-scan.ts'
+import { batchOf, MEGABYTE } from '../../../support/storage/storage-fixture.ts'
 
 const LENGTH_POSITION = 8
 

@@ -1,9 +1,9 @@
 import t from 'tap'
-import type { DiskCallback, DiskFile } from '../../../../src/env/disk/disk.js'
-import { MemoryDisk } from '../../../../src/env/disk/memory-disk.js'
-import { buildBatch } from '../../../../src/protocol/records/builder.js'
-import type { Log } from '../../../../src/storage/log/log.js'
-import type { LogConfig } from '../../../../src/storage/log/log-config.js'
+import type { DiskCallback, DiskFile } from '../../../../src/env/disk/disk.ts'
+import { MemoryDisk } from '../../../../src/env/disk/memory-disk.ts'
+import { buildBatch } from '../../../../src/protocol/records/builder.ts'
+import type { Log } from '../../../../src/storage/log/log.ts'
+import type { LogConfig } from '../../../../src/storage/log/log-config.ts'
 import {
   append,
   batchOf,
@@ -18,8 +18,8 @@ import {
   startManager,
   TOPIC_ID,
   valuesOf,
-} from '../../../support/storage/storage-fixture.js'
-import { until } from '../../../support/until.js'
+} from '../../../support/storage/storage-fixture.ts'
+import { until } from '../../../support/until.ts'
 
 /** Appends a batch as a follower, at the offset that the leader assigned. */
 function replicate(log: Log, baseOffset: number): Promise<unknown> {

@@ -1,24 +1,24 @@
 import t from 'tap'
-import { seededRandom } from '../../../../src/env/random.js'
-import { type Executor, inlineExecutor } from '../../../../src/env/threads/executor.js'
+import { seededRandom } from '../../../../src/env/random.ts'
+import { type Executor, inlineExecutor } from '../../../../src/env/threads/executor.ts'
 import {
   CompressionType,
   compressionType,
   HEADER_SIZE,
   TimestampType,
-} from '../../../../src/protocol/records/batch.js'
-import { buildBatch, updateChecksum } from '../../../../src/protocol/records/index.js'
-import { recordBytes } from '../../../../src/protocol/records/record.js'
+} from '../../../../src/protocol/records/batch.ts'
+import { buildBatch, updateChecksum } from '../../../../src/protocol/records/index.ts'
+import { recordBytes } from '../../../../src/protocol/records/record.ts'
 import {
   MAX_INLINE_DECOMPRESSED_BYTES,
   MAX_INLINE_PLAIN_BYTES,
   MAX_INLINE_PLAIN_RECORDS,
-} from '../../../../src/storage/inline-limits.js'
+} from '../../../../src/storage/inline-limits.ts'
 import {
   prepareBatch,
   prepareRecords,
-} from '../../../../src/storage/validation/batch-preparation.js'
-import { batchOf, START_MS } from '../../../support/storage/storage-fixture.js'
+} from '../../../../src/storage/validation/batch-preparation.ts'
+import { batchOf, START_MS } from '../../../support/storage/storage-fixture.ts'
 
 const CONFIG = {
   maxMessageBytes: 2 * MAX_INLINE_PLAIN_BYTES,

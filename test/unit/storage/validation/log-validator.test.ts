@@ -1,5 +1,5 @@
 import t from 'tap'
-import { ErrorCode, type KafkaError } from '../../../../src/protocol/errors.js'
+import { ErrorCode, type KafkaError } from '../../../../src/protocol/errors.ts'
 import {
   CompressionType,
   compressionType,
@@ -9,13 +9,13 @@ import {
   TimestampType,
   timestampType,
   updateChecksum,
-} from '../../../../src/protocol/records/batch.js'
-import { type BatchInput, buildBatch } from '../../../../src/protocol/records/builder.js'
+} from '../../../../src/protocol/records/batch.ts'
+import { type BatchInput, buildBatch } from '../../../../src/protocol/records/builder.ts'
 import {
   buildEndTxnMarker,
   ControlRecordType,
-} from '../../../../src/protocol/records/control-records.js'
-import { recordsOf } from '../../../../src/protocol/records/record.js'
+} from '../../../../src/protocol/records/control-records.ts'
+import { recordsOf } from '../../../../src/protocol/records/record.ts'
 import {
   applyRules,
   carriesTransaction,
@@ -23,16 +23,16 @@ import {
   rebuildBatch,
   type ValidatedBatch,
   validateRequest,
-} from '../../../../src/storage/validation/log-validator.js'
-import type { ValidationConfig } from '../../../../src/storage/validation/record-check.js'
+} from '../../../../src/storage/validation/log-validator.ts'
+import type { ValidationConfig } from '../../../../src/storage/validation/record-check.ts'
 import {
   checkContent,
   checkLargeBatch,
   contentOf,
   type RecordRules,
-} from '../../../../src/storage/validation/record-check.js'
-import type { RecordValidationError } from '../../../../src/storage/validation/record-validation-error.js'
-import { assertMatch } from '../../../support/assert-match.js'
+} from '../../../../src/storage/validation/record-check.ts'
+import type { RecordValidationError } from '../../../../src/storage/validation/record-validation-error.ts'
+import { assertMatch } from '../../../support/assert-match.ts'
 
 const NOW = 1_700_000_000_000
 const HOUR_MS = 60 * 60 * 1000

@@ -1,8 +1,8 @@
 import t from 'tap'
-import { MAX_RECORDS_PER_USER_OP } from '../../../../src/controller/decision.js'
-import type { CreateTopicsRequest } from '../../../../src/protocol/schema/create-topics.js'
-import { Admin } from '../../../../src/tools/admin/admin.js'
-import type { Brokers } from '../../../../src/tools/cluster-client/brokers.js'
+import { MAX_RECORDS_PER_USER_OP } from '../../../../src/controller/decision.ts'
+import type { CreateTopicsRequest } from '../../../../src/protocol/schema/create-topics.ts'
+import { Admin } from '../../../../src/tools/admin/admin.ts'
+import type { Brokers } from '../../../../src/tools/cluster-client/brokers.ts'
 
 t.test("topics are created in requests within the controller's limit on records", async (t) => {
   const requests: string[][] = []

@@ -1,22 +1,22 @@
 import t from 'tap'
-import { ApiKey } from '../../../../src/protocol/api-keys.js'
-import { apis } from '../../../../src/protocol/apis.js'
-import { encodeResponseFrame } from '../../../../src/protocol/codec/headers.js'
-import { ErrorCode, errorName } from '../../../../src/protocol/errors.js'
-import { buildBatch } from '../../../../src/protocol/records/builder.js'
+import { ApiKey } from '../../../../src/protocol/api-keys.ts'
+import { apis } from '../../../../src/protocol/apis.ts'
+import { encodeResponseFrame } from '../../../../src/protocol/codec/headers.ts'
+import { ErrorCode, errorName } from '../../../../src/protocol/errors.ts'
+import { buildBatch } from '../../../../src/protocol/records/builder.ts'
 import {
   buildControlBatch,
   ControlRecordType,
-} from '../../../../src/protocol/records/control-records.js'
-import { Capture } from '../../../../src/tools/capture/capture.js'
-import type { Exchange } from '../../../../src/tools/capture/exchange.js'
-import { FetchSessions } from '../../../../src/tools/capture/explain/story/fetch-sessions.js'
-import { describeExchange } from '../../../../src/tools/capture/explain/story/story.js'
-import { formatDuration } from '../../../../src/util/format.js'
-import { assertMatch } from '../../../support/assert-match.js'
-import { newPeer } from '../../../support/broker/data-plane-fixture.js'
-import { requestFrame } from '../../../support/network/server-fixture.js'
-import { ManualClock } from '../../../support/storage/storage-fixture.js'
+} from '../../../../src/protocol/records/control-records.ts'
+import { Capture } from '../../../../src/tools/capture/capture.ts'
+import type { Exchange } from '../../../../src/tools/capture/exchange.ts'
+import { FetchSessions } from '../../../../src/tools/capture/explain/story/fetch-sessions.ts'
+import { describeExchange } from '../../../../src/tools/capture/explain/story/story.ts'
+import { formatDuration } from '../../../../src/util/format.ts'
+import { assertMatch } from '../../../support/assert-match.ts'
+import { newPeer } from '../../../support/broker/data-plane-fixture.ts'
+import { requestFrame } from '../../../support/network/server-fixture.ts'
+import { ManualClock } from '../../../support/storage/storage-fixture.ts'
 
 const SIZE_BYTES = 4
 const READ_COMMITTED = 1

@@ -1,19 +1,19 @@
 import t from 'tap'
-import { encodeRequestFrame, encodeResponseFrame } from '../../../../src/protocol/codec/headers.js'
-import { AlterConfigsRequest } from '../../../../src/protocol/schema/alter-configs.js'
-import { ApiVersionsResponse } from '../../../../src/protocol/schema/api-versions.js'
-import { HeartbeatRequest, HeartbeatResponse } from '../../../../src/protocol/schema/heartbeat.js'
+import { encodeRequestFrame, encodeResponseFrame } from '../../../../src/protocol/codec/headers.ts'
+import { AlterConfigsRequest } from '../../../../src/protocol/schema/alter-configs.ts'
+import { ApiVersionsResponse } from '../../../../src/protocol/schema/api-versions.ts'
+import { HeartbeatRequest, HeartbeatResponse } from '../../../../src/protocol/schema/heartbeat.ts'
 import {
   ListOffsetsRequest,
   ListOffsetsResponse,
-} from '../../../../src/protocol/schema/list-offsets.js'
-import { SaslAuthenticateRequest } from '../../../../src/protocol/schema/sasl-authenticate.js'
+} from '../../../../src/protocol/schema/list-offsets.ts'
+import { SaslAuthenticateRequest } from '../../../../src/protocol/schema/sasl-authenticate.ts'
 import {
   type Explanation,
   explainRequest,
   explainResponse,
-} from '../../../../src/tools/capture/explain/explain.js'
-import { assertMatch } from '../../../support/assert-match.js'
+} from '../../../../src/tools/capture/explain/explain.ts'
+import { assertMatch } from '../../../support/assert-match.ts'
 
 const header = { correlationId: 7, clientId: 'me' }
 const withoutSize = (frame: Buffer[]) => Buffer.concat(frame).subarray(4)

@@ -1,10 +1,10 @@
 import t from 'tap'
-import type { FrameListener } from '../../../../src/network/frame-listener.js'
-import { ApiKey } from '../../../../src/protocol/api-keys.js'
-import { type CaptureSource, Recording } from '../../../../src/tools/capture/recording.js'
-import { newPeer } from '../../../support/broker/data-plane-fixture.js'
-import { requestFrame } from '../../../support/network/server-fixture.js'
-import { ManualClock } from '../../../support/storage/storage-fixture.js'
+import type { FrameListener } from '../../../../src/network/frame-listener.ts'
+import { ApiKey } from '../../../../src/protocol/api-keys.ts'
+import { type CaptureSource, Recording } from '../../../../src/tools/capture/recording.ts'
+import { newPeer } from '../../../support/broker/data-plane-fixture.ts'
+import { requestFrame } from '../../../support/network/server-fixture.ts'
+import { ManualClock } from '../../../support/storage/storage-fixture.ts'
 
 function setUp() {
   const clock = new ManualClock()

@@ -1,17 +1,17 @@
 // Checks every command against the section "Conventions" of docs/reference/cli.md.
 import { readFileSync } from 'node:fs'
 import t from 'tap'
-import { completion } from '../../../../src/tools/cli/completion.js'
-import { PHRASES, synonymsOf } from '../../../../src/tools/cli/parsing/command-aliases.js'
-import { spellingEntries } from '../../../../src/tools/cli/parsing/options.js'
-import { placeholderName } from '../../../../src/tools/cli/parsing/parser.js'
-import { UsageError } from '../../../../src/tools/cli/parsing/usage.js'
+import { completion } from '../../../../src/tools/cli/completion.ts'
+import { PHRASES, synonymsOf } from '../../../../src/tools/cli/parsing/command-aliases.ts'
+import { spellingEntries } from '../../../../src/tools/cli/parsing/options.ts'
+import { placeholderName } from '../../../../src/tools/cli/parsing/parser.ts'
+import { UsageError } from '../../../../src/tools/cli/parsing/usage.ts'
 import {
   COMMAND_NAMES,
   loadDefinition,
   parseCommandLine,
-} from '../../../../src/tools/cli/program.js'
-import { containing } from '../../../support/assert-match.js'
+} from '../../../../src/tools/cli/program.ts'
+import { containing } from '../../../support/assert-match.ts'
 
 const manual = readFileSync('docs/reference/cli.md', 'utf8')
 const definitions = await Promise.all(COMMAND_NAMES.map(loadDefinition))

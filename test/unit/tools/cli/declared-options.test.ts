@@ -2,15 +2,15 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t from 'tap'
-import { type CommandContext, withOptions } from '../../../../src/tools/cli/context/command.js'
+import { type CommandContext, withOptions } from '../../../../src/tools/cli/context/command.ts'
 import {
   type Flag,
   spellingEntries,
   type Value,
-} from '../../../../src/tools/cli/parsing/options.js'
-import { createRootCommand, parseCommand } from '../../../../src/tools/cli/parsing/parser.js'
-import { COMMAND_NAMES, loadDefinition } from '../../../../src/tools/cli/program.js'
-import { flagOf, ROW_OPTIONS } from '../../../../src/tools/record-io/read/row-options.js'
+} from '../../../../src/tools/cli/parsing/options.ts'
+import { createRootCommand, parseCommand } from '../../../../src/tools/cli/parsing/parser.ts'
+import { COMMAND_NAMES, loadDefinition } from '../../../../src/tools/cli/program.ts'
+import { flagOf, ROW_OPTIONS } from '../../../../src/tools/record-io/read/row-options.ts'
 
 const COMMANDS = 'src/tools/cli/commands'
 

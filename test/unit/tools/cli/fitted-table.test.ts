@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict'
 import * as fc from 'fast-check'
 import t from 'tap'
-import { FittedTable } from '../../../../src/tools/cli/terminal/fitted-table.js'
-import { table } from '../../../../src/tools/cli/terminal/table.js'
-import { textWidth } from '../../../../src/tools/cli/terminal/text-width.js'
+import { FittedTable } from '../../../../src/tools/cli/terminal/fitted-table.ts'
+import { table } from '../../../../src/tools/cli/terminal/table.ts'
+import { textWidth } from '../../../../src/tools/cli/terminal/text-width.ts'
 
 const COLUMNS = [
   { name: 'OFFSET', width: 6, isNumber: true, startsLine: false },

@@ -1,14 +1,14 @@
 import { readFileSync } from 'node:fs'
 import { posix } from 'node:path'
 import t from 'tap'
-import { completion } from '../../../../src/tools/cli/completion.js'
-import { UsageError } from '../../../../src/tools/cli/parsing/usage.js'
+import { completion } from '../../../../src/tools/cli/completion.ts'
+import { UsageError } from '../../../../src/tools/cli/parsing/usage.ts'
 import {
   COMMAND_NAMES,
   loadDefinition,
   parseCommandLine,
-} from '../../../../src/tools/cli/program.js'
-import { containing } from '../../../support/assert-match.js'
+} from '../../../../src/tools/cli/program.ts'
+import { containing } from '../../../support/assert-match.ts'
 
 const parse = (line: string) => parseCommandLine(line.split(' ').filter(Boolean))
 

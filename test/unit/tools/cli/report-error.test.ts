@@ -1,6 +1,6 @@
 import t from 'tap'
-import { reportError } from '../../../../src/tools/cli/report-error.js'
-import { addToMessage, withAdvice } from '../../../../src/util/error-message.js'
+import { reportError } from '../../../../src/tools/cli/report-error.ts'
+import { addToMessage, withAdvice } from '../../../../src/util/error-message.ts'
 
 t.test('advice is printed once, on its own line after the problem', async (t) => {
   const error = withAdvice(new Error('the write failed'), 'To continue, run: samsa import a a.csv')

@@ -1,8 +1,8 @@
 import t from 'tap'
-import type { TopicPartition } from '../../../../src/protocol/topic-partition.js'
-import { inOrderOf } from '../../../../src/tools/cluster-client/partition-query.js'
-import { RequestCombiner } from '../../../../src/tools/cluster-client/request-combiner.js'
-import { until } from '../../../support/until.js'
+import type { TopicPartition } from '../../../../src/protocol/topic-partition.ts'
+import { inOrderOf } from '../../../../src/tools/cluster-client/partition-query.ts'
+import { RequestCombiner } from '../../../../src/tools/cluster-client/request-combiner.ts'
+import { until } from '../../../support/until.ts'
 
 const at = (partition: number): TopicPartition => ({ topic: 't', partition })
 

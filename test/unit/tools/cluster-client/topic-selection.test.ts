@@ -1,5 +1,5 @@
 import t from 'tap'
-import { selectTopics } from '../../../../src/tools/cluster-client/topic-selection.js'
+import { selectTopics } from '../../../../src/tools/cluster-client/topic-selection.ts'
 
 const EXISTING = [
   'payments',

@@ -1,5 +1,5 @@
 import t from 'tap'
-import { type AclRow, searchAcls } from '../../../../src/tools/console/acl-search.js'
+import { type AclRow, searchAcls } from '../../../../src/tools/console/acl-search.ts'
 
 function rule(text: string): AclRow {
   const [user, permission, operation, name] = text.split(' ') as [string, string, string, string]

@@ -1,6 +1,6 @@
 import t from 'tap'
-import { seededRandom } from '../../../../src/env/random.js'
-import { mergeByTime } from '../../../../src/tools/console/topics/merge-by-time.js'
+import { seededRandom } from '../../../../src/env/random.ts'
+import { mergeByTime } from '../../../../src/tools/console/topics/merge-by-time.ts'
 
 interface Row {
   readonly id: string

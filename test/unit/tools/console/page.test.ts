@@ -1,6 +1,6 @@
 import { gunzipSync } from 'node:zlib'
 import t from 'tap'
-import { pageFiles } from '../../../../src/tools/console/page.js'
+import { pageFiles } from '../../../../src/tools/console/page.ts'
 
 /** Limit for the total gzipped size of the static files. */
 const MAX_BYTES = 200_000

@@ -1,6 +1,6 @@
 import t from 'tap'
-import { limitOverview, MAX_LISTED } from '../../../../src/tools/console/transactions/limit.js'
-import type { TransactionsOverview } from '../../../../src/tools/diagnostics/diagnosis/evidence/transactions.js'
+import { limitOverview, MAX_LISTED } from '../../../../src/tools/console/transactions/limit.ts'
+import type { TransactionsOverview } from '../../../../src/tools/diagnostics/diagnosis/evidence/transactions.ts'
 
 const ids = Array.from({ length: 5000 }, (_, i) => i)
 const overview = {

@@ -1,27 +1,27 @@
 import t from 'tap'
-import type { Part } from '../../../../src/tools/capture/explain/explain.js'
-import type { FieldView } from '../../../../src/tools/console/reference/views.js'
+import type { Part } from '../../../../src/tools/capture/explain/explain.ts'
+import type { FieldView } from '../../../../src/tools/console/reference/views.ts'
 import {
   explainConfig,
   formatDuration,
-} from '../../../../src/tools/console/web/components/format.js'
+} from '../../../../src/tools/console/web/components/format.ts'
 import {
   lastTop,
   MAX_HEIGHT,
   scrolledHeight,
   scrolledTo,
   topAfter,
-} from '../../../../src/tools/console/web/components/scroll-position.js'
+} from '../../../../src/tools/console/web/components/scroll-position.ts'
 import {
   convertToVersion,
   emptyBody,
   parseFieldValue,
-} from '../../../../src/tools/console/web/inspector/body.js'
+} from '../../../../src/tools/console/web/inspector/body.ts'
 import {
   applySuggestion,
   suggestionsFor,
-} from '../../../../src/tools/console/web/inspector/filter.js'
-import { treeOf, visibleNodes } from '../../../../src/tools/console/web/inspector/tree.js'
+} from '../../../../src/tools/console/web/inspector/filter.ts'
+import { treeOf, visibleNodes } from '../../../../src/tools/console/web/inspector/tree.ts'
 
 t.test('builds a field tree that maps each byte to its innermost field', async (t) => {
   const part = (path: string, offset: number, length: number, more: Partial<Part> = {}): Part => ({

@@ -1,12 +1,12 @@
 import t from 'tap'
-import type { Clock } from '../../../../src/env/time/clock.js'
-import type { Peer, RequestContext } from '../../../../src/network/handler.js'
-import type { Exchange } from '../../../../src/network/interceptor.js'
-import { ApiKey, type ApiName } from '../../../../src/protocol/api-keys.js'
-import { ZERO_UUID } from '../../../../src/protocol/codec/index.js'
-import type { FetchWatch } from '../../../../src/tools/diagnostics/watch/fetch-watch.js'
-import { memberStart } from '../../../../src/tools/diagnostics/watch/member-start.js'
-import { StandaloneWatch } from '../../../support/standalone-watch.js'
+import type { Clock } from '../../../../src/env/time/clock.ts'
+import type { Peer, RequestContext } from '../../../../src/network/handler.ts'
+import type { Exchange } from '../../../../src/network/interceptor.ts'
+import { ApiKey, type ApiName } from '../../../../src/protocol/api-keys.ts'
+import { ZERO_UUID } from '../../../../src/protocol/codec/index.ts'
+import type { FetchWatch } from '../../../../src/tools/diagnostics/watch/fetch-watch.ts'
+import { memberStart } from '../../../../src/tools/diagnostics/watch/member-start.ts'
+import { StandaloneWatch } from '../../../support/standalone-watch.ts'
 
 const TOPIC_ID = 'AAAAAAAAAAAAAAAAAAAAAQ'
 
@@ -16,11 +16,13 @@ const clock = { monotonicMs: () => nowMs } as Clock
 /** A fake client connection with only the fields that FetchWatch uses. */
 class Client {
   readonly #peer = { closeListeners: new Set<() => void>() } as unknown as Peer
+  readonly watch: FetchWatch
+  readonly clientId: string
 
-  constructor(
-    readonly watch: FetchWatch,
-    readonly clientId: string,
-  ) {}
+  constructor(watch: FetchWatch, clientId: string) {
+    this.watch = watch
+    this.clientId = clientId
+  }
 
   request(api: ApiName, request: object, response: object = {}): void {
     const context = { peer: this.#peer, apiKey: ApiKey[api], clientId: this.clientId }

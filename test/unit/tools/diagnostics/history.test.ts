@@ -1,17 +1,17 @@
 import t from 'tap'
-import type { RequestContext } from '../../../../src/network/handler.js'
-import { ApiKey } from '../../../../src/protocol/api-keys.js'
-import { ZERO_UUID } from '../../../../src/protocol/codec/index.js'
-import { ErrorCode } from '../../../../src/protocol/errors.js'
-import type { FetchRequest } from '../../../../src/protocol/schema/fetch.js'
-import { ruleOf } from '../../../../src/tools/diagnostics/diagnosis/checks/error-rules.js'
-import { ConnectionHistory } from '../../../../src/tools/diagnostics/history/connection-history.js'
+import type { RequestContext } from '../../../../src/network/handler.ts'
+import { ApiKey } from '../../../../src/protocol/api-keys.ts'
+import { ZERO_UUID } from '../../../../src/protocol/codec/index.ts'
+import { ErrorCode } from '../../../../src/protocol/errors.ts'
+import type { FetchRequest } from '../../../../src/protocol/schema/fetch.ts'
+import { ruleOf } from '../../../../src/tools/diagnostics/diagnosis/checks/error-rules.ts'
+import { ConnectionHistory } from '../../../../src/tools/diagnostics/history/connection-history.ts'
 import {
   failuresIn,
   RecentFailures,
   SERIES_GAP_MS,
-} from '../../../../src/tools/diagnostics/history/failures.js'
-import { DEFAULT_TRACKING } from '../../../../src/tools/diagnostics/history/fetch-tracker.js'
+} from '../../../../src/tools/diagnostics/history/failures.ts'
+import { DEFAULT_TRACKING } from '../../../../src/tools/diagnostics/history/fetch-tracker.ts'
 
 const failuresOf = (apiKey: ApiKey, request: object, response: object) =>
   failuresIn({ apiKey, principal: 'User:a' } as RequestContext, request, response)

@@ -4,8 +4,8 @@ import {
   httpMatcher,
   isHttpSelector,
   selectsRegistryPath,
-} from '../../../../src/tools/diagnostics/http-selector.js'
-import { registryRoutes } from '../../../../src/tools/schema-registry/http/routes/index.js'
+} from '../../../../src/tools/diagnostics/http-selector.ts'
+import { registryRoutes } from '../../../../src/tools/schema-registry/http/routes/index.ts'
 
 t.test('a selector matches only its requests', async (t) => {
   const cases: [HttpSelector, method: string, path: string, matches: boolean][] = [

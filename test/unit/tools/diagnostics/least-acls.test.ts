@@ -1,20 +1,20 @@
 import t from 'tap'
 import { parse } from 'yaml'
-import { aclName } from '../../../../src/security/acl/acl-codes.js'
-import { AclOperation, ResourceType } from '../../../../src/security/authorizer.js'
+import { aclName } from '../../../../src/security/acl/acl-codes.ts'
+import { AclOperation, ResourceType } from '../../../../src/security/authorizer.ts'
 import {
   type AclGrant,
   aclEntries,
   flowYaml,
   kafkaAclsOptions,
-} from '../../../../src/tools/diagnostics/acls/acl-text.js'
-import { leastAcls } from '../../../../src/tools/diagnostics/acls/least-acls.js'
+} from '../../../../src/tools/diagnostics/acls/acl-text.ts'
+import { leastAcls } from '../../../../src/tools/diagnostics/acls/least-acls.ts'
 import {
   AccessHistory,
   MAX_RESOURCES,
-} from '../../../../src/tools/diagnostics/history/access-history.js'
-import { neededAcls } from '../../../../src/tools/embedded/nodes/security/needed-acls.js'
-import { bindingsOf } from '../../../../src/tools/embedded/options/acl-rule.js'
+} from '../../../../src/tools/diagnostics/history/access-history.ts'
+import { neededAcls } from '../../../../src/tools/embedded/nodes/security/needed-acls.ts'
+import { bindingsOf } from '../../../../src/tools/embedded/options/acl-rule.ts'
 
 const UUID = '3f2a9c1e-77b0-4d5e-8a1b-0c9d8e7f6a5b'
 

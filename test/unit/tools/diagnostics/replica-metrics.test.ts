@@ -1,9 +1,9 @@
 import t from 'tap'
-import { ConfigResourceType } from '../../../../src/metadata/config/resource.js'
-import { PrometheusText } from '../../../../src/tools/diagnostics/metrics/prometheus-text.js'
-import { replicaMetrics } from '../../../../src/tools/diagnostics/metrics/replica-metrics.js'
-import type { TestBroker } from '../../../support/broker/replication/test-broker.js'
-import { ReplicaCluster } from '../../broker/replication/replica-cluster.js'
+import { ConfigResourceType } from '../../../../src/metadata/config/resource.ts'
+import { PrometheusText } from '../../../../src/tools/diagnostics/metrics/prometheus-text.ts'
+import { replicaMetrics } from '../../../../src/tools/diagnostics/metrics/replica-metrics.ts'
+import type { TestBroker } from '../../../support/broker/replication/test-broker.ts'
+import { ReplicaCluster } from '../../broker/replication/replica-cluster.ts'
 
 /** The values of a broker's metrics, by name and labels. */
 function metricsOf({ nodeId, metadata, replicas }: TestBroker): ReadonlyMap<string, number> {

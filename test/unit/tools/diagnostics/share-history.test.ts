@@ -1,7 +1,7 @@
 import t from 'tap'
-import { RecordState, Run } from '../../../../src/broker/share/run-list.js'
-import { ShareHistory } from '../../../../src/tools/diagnostics/share-history.js'
-import { assertMatch } from '../../../support/assert-match.js'
+import { RecordState, Run } from '../../../../src/broker/share/run-list.ts'
+import { ShareHistory } from '../../../../src/tools/diagnostics/share-history.ts'
+import { assertMatch } from '../../../support/assert-match.ts'
 
 const { ACKNOWLEDGED, ARCHIVED } = RecordState
 const id = (partition: number) => ({ topic: 'orders', topicId: 'id', partition })

@@ -1,5 +1,5 @@
 import t from 'tap'
-import { SharedFetchTopics } from '../../../../src/tools/diagnostics/shared-fetch-topics.js'
+import { SharedFetchTopics } from '../../../../src/tools/diagnostics/shared-fetch-topics.ts'
 
 const entry = (topic: string, indexes: number[], fetchOffset = 0) => ({
   topic,

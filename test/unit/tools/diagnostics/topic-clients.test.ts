@@ -1,12 +1,12 @@
 import t from 'tap'
-import { mergeReaders } from '../../../../src/tools/diagnostics/diagnosis/topic-clients/merge-readers.js'
+import { mergeReaders } from '../../../../src/tools/diagnostics/diagnosis/topic-clients/merge-readers.ts'
 import {
   coverageSentences,
   readerDetails,
   readerName,
   type TopicReader,
   writerDetails,
-} from '../../../../src/tools/diagnostics/diagnosis/topic-clients/model.js'
+} from '../../../../src/tools/diagnostics/diagnosis/topic-clients/model.ts'
 
 function reader(group: string | null, client: string, isActive: boolean): TopicReader {
   return { group, clients: [client], possibleGroups: [], isActive }

@@ -1,8 +1,8 @@
 import t from 'tap'
-import type { EndState } from '../../../../src/tools/explore/evidence/end-state.js'
-import { STUCK_MS, watchAftermath } from '../../../../src/tools/explore/trial/aftermath.js'
-import type { Observation, Probe } from '../../../../src/tools/explore/trial/probe.js'
-import type { TrialClock } from '../../../../src/tools/explore/trial/trial-clock.js'
+import type { EndState } from '../../../../src/tools/explore/evidence/end-state.ts'
+import { STUCK_MS, watchAftermath } from '../../../../src/tools/explore/trial/aftermath.ts'
+import type { Observation, Probe } from '../../../../src/tools/explore/trial/probe.ts'
+import type { TrialClock } from '../../../../src/tools/explore/trial/trial-clock.ts'
 
 const records = [...'abcd'].map((hash, offset) => ({
   hash,

@@ -1,18 +1,18 @@
 import t from 'tap'
-import type { EndState, PartitionState } from '../../../../src/tools/explore/evidence/end-state.js'
-import type { Step } from '../../../../src/tools/explore/evidence/traffic.js'
-import type { ExploreDoubt } from '../../../../src/tools/explore/exploration.js'
-import { Patience } from '../../../../src/tools/explore/planning/patience.js'
-import { parsePlan } from '../../../../src/tools/explore/planning/plan.js'
-import type { Aftermath } from '../../../../src/tools/explore/trial/aftermath.js'
-import type { TrialRecord } from '../../../../src/tools/explore/trial/trial.js'
-import { assess, mayHaveTimedOut } from '../../../../src/tools/explore/verdict/assessment.js'
+import type { EndState, PartitionState } from '../../../../src/tools/explore/evidence/end-state.ts'
+import type { Step } from '../../../../src/tools/explore/evidence/traffic.ts'
+import type { ExploreDoubt } from '../../../../src/tools/explore/exploration.ts'
+import { Patience } from '../../../../src/tools/explore/planning/patience.ts'
+import { parsePlan } from '../../../../src/tools/explore/planning/plan.ts'
+import type { Aftermath } from '../../../../src/tools/explore/trial/aftermath.ts'
+import type { TrialRecord } from '../../../../src/tools/explore/trial/trial.ts'
+import { assess, mayHaveTimedOut } from '../../../../src/tools/explore/verdict/assessment.ts'
 import {
   mayBeLost,
   mayNeedTime,
   verdictOf,
-} from '../../../../src/tools/explore/verdict/coverage.js'
-import { explainFailure } from '../../../../src/tools/explore/verdict/failure.js'
+} from '../../../../src/tools/explore/verdict/coverage.ts'
+import { explainFailure } from '../../../../src/tools/explore/verdict/failure.ts'
 
 const recordsOf = (letters: string) =>
   [...letters].map((hash, offset) => ({ hash, offset, key: 'k', fields: { value: hash } }))

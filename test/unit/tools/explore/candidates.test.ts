@@ -1,7 +1,7 @@
 import t from 'tap'
-import { Candidates } from '../../../../src/tools/explore/planning/candidates.js'
-import { planId } from '../../../../src/tools/explore/planning/plan.js'
-import type { TrialRecord } from '../../../../src/tools/explore/trial/trial.js'
+import { Candidates } from '../../../../src/tools/explore/planning/candidates.ts'
+import { planId } from '../../../../src/tools/explore/planning/plan.ts'
+import type { TrialRecord } from '../../../../src/tools/explore/trial/trial.ts'
 
 t.test(
   "the first round disturbs the results, although the test's input is written first",

@@ -1,9 +1,9 @@
 import t from 'tap'
-import type { RecordView } from '../../../../src/tools/admin/views.js'
-import { compare } from '../../../../src/tools/explore/comparison/comparison.js'
-import { fieldsOf } from '../../../../src/tools/explore/comparison/result-matching.js'
-import type { EndState, PartitionState } from '../../../../src/tools/explore/evidence/end-state.js'
-import { assertMatch } from '../../../support/assert-match.js'
+import type { RecordView } from '../../../../src/tools/admin/views.ts'
+import { compare } from '../../../../src/tools/explore/comparison/comparison.ts'
+import { fieldsOf } from '../../../../src/tools/explore/comparison/result-matching.ts'
+import type { EndState, PartitionState } from '../../../../src/tools/explore/evidence/end-state.ts'
+import { assertMatch } from '../../../support/assert-match.ts'
 
 type Format = (order: string, index: number) => readonly [key: string | null, value: string]
 

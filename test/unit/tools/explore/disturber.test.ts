@@ -1,14 +1,14 @@
 import { setImmediate } from 'node:timers/promises'
 import t from 'tap'
-import { CLOSE_CONNECTION } from '../../../../src/network/handler.js'
-import type { Exchange, Proceed } from '../../../../src/network/interceptor.js'
-import { ApiKey, apiName } from '../../../../src/protocol/api-keys.js'
-import { errorName, type KafkaError } from '../../../../src/protocol/errors.js'
+import { CLOSE_CONNECTION } from '../../../../src/network/handler.ts'
+import type { Exchange, Proceed } from '../../../../src/network/interceptor.ts'
+import { ApiKey, apiName } from '../../../../src/protocol/api-keys.ts'
+import { errorName, type KafkaError } from '../../../../src/protocol/errors.ts'
 import {
   Disturber,
   type DisturberOptions,
-} from '../../../../src/tools/explore/disturbances/disturber.js'
-import { isAtRequest, parsePlan } from '../../../../src/tools/explore/planning/plan.js'
+} from '../../../../src/tools/explore/disturbances/disturber.ts'
+import { isAtRequest, parsePlan } from '../../../../src/tools/explore/planning/plan.ts'
 
 /** A request to send, or the ms by which to advance the clock. */
 type Action = 'Produce' | 'Fetch' | 'OffsetCommit' | 'Heartbeat' | 'JoinGroup' | number

@@ -1,9 +1,9 @@
 import t from 'tap'
-import type { Exchange } from '../../../../src/network/interceptor.js'
-import { ApiKey } from '../../../../src/protocol/api-keys.js'
-import { errorName, type KafkaError } from '../../../../src/protocol/errors.js'
-import type { FetchResponse } from '../../../../src/protocol/schema/fetch.js'
-import { errorResponse } from '../../../../src/tools/explore/disturbances/error-responses.js'
+import type { Exchange } from '../../../../src/network/interceptor.ts'
+import { ApiKey } from '../../../../src/protocol/api-keys.ts'
+import { errorName, type KafkaError } from '../../../../src/protocol/errors.ts'
+import type { FetchResponse } from '../../../../src/protocol/schema/fetch.ts'
+import { errorResponse } from '../../../../src/tools/explore/disturbances/error-responses.ts'
 
 const NOT_LEADER = 'NOT_LEADER_OR_FOLLOWER'
 

@@ -1,11 +1,11 @@
 import t from 'tap'
-import { type ExploreOptions, explore } from '../../../../src/index.js'
+import { type ExploreOptions, explore } from '../../../../src/index.ts'
 import {
   describePlan,
   parsePlan,
   parseSelector,
   planId,
-} from '../../../../src/tools/explore/planning/plan.js'
+} from '../../../../src/tools/explore/planning/plan.ts'
 
 t.test('replay ids keep their meaning', async (t) => {
   for (const [id, description] of Object.entries({

@@ -1,6 +1,6 @@
 import { isUtf8 } from 'node:buffer'
 import t from 'tap'
-import { poisoned, poisonKindsFor } from '../../../../src/tools/explore/disturbances/poison.js'
+import { poisoned, poisonKindsFor } from '../../../../src/tools/explore/disturbances/poison.ts'
 
 const damaged = (value: Buffer | null) =>
   poisonKindsFor(value).map((kind) => poisoned(kind, value!))

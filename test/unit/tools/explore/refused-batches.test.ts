@@ -1,7 +1,7 @@
 import t from 'tap'
-import { buildBatch } from '../../../../src/protocol/records/index.js'
-import type { ProduceRequest } from '../../../../src/protocol/schema/produce.js'
-import { RefusedBatches } from '../../../../src/tools/explore/disturbances/refused-batches.js'
+import { buildBatch } from '../../../../src/protocol/records/index.ts'
+import type { ProduceRequest } from '../../../../src/protocol/schema/produce.ts'
+import { RefusedBatches } from '../../../../src/tools/explore/disturbances/refused-batches.ts'
 
 function produce(baseSequence: number, producerId = 7): ProduceRequest {
   const records = buildBatch({ records: [{}], producerId, producerEpoch: 0, baseSequence })

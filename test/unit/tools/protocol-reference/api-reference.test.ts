@@ -1,12 +1,12 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import t from 'tap'
-import { ApiKey, type ApiName } from '../../../../src/protocol/api-keys.js'
-import { apis } from '../../../../src/protocol/apis.js'
-import { includes } from '../../../../src/protocol/codec/index.js'
-import { errorName } from '../../../../src/protocol/errors.js'
-import { apiTexts } from '../../../../src/tools/protocol-reference/apis.js'
-import { fieldPaths, keyOf } from '../../../../src/tools/protocol-reference/fields.js'
-import { apiReference } from '../../../../src/tools/protocol-reference/index.js'
+import { ApiKey, type ApiName } from '../../../../src/protocol/api-keys.ts'
+import { apis } from '../../../../src/protocol/apis.ts'
+import { includes } from '../../../../src/protocol/codec/index.ts'
+import { errorName } from '../../../../src/protocol/errors.ts'
+import { apiTexts } from '../../../../src/tools/protocol-reference/apis.ts'
+import { fieldPaths, keyOf } from '../../../../src/tools/protocol-reference/fields.ts'
+import { apiReference } from '../../../../src/tools/protocol-reference/index.ts'
 
 for (const { name, request, response } of apis.values()) {
   t.test(`${name}: every version and field is documented, with no unused text`, async (t) => {

@@ -1,7 +1,7 @@
 import t from 'tap'
-import { apis } from '../../../../src/protocol/apis.js'
-import { annotateRequest, annotateResponse } from '../../../../src/tools/capture/annotate/frame.js'
-import { apiExample } from '../../../../src/tools/protocol-reference/index.js'
+import { apis } from '../../../../src/protocol/apis.ts'
+import { annotateRequest, annotateResponse } from '../../../../src/tools/capture/annotate/frame.ts'
+import { apiExample } from '../../../../src/tools/protocol-reference/index.ts'
 
 const BROKEN = ['malformed', 'left over', 'omitted', 'unknown tag']
 

@@ -1,10 +1,10 @@
 import t from 'tap'
-import { apis } from '../../../../src/protocol/apis.js'
-import { apiTexts } from '../../../../src/tools/protocol-reference/apis.js'
-import { fieldPaths, keyOf, sharedTexts } from '../../../../src/tools/protocol-reference/fields.js'
-import { messageReference } from '../../../../src/tools/protocol-reference/index.js'
-import { messageTexts, otherMessages } from '../../../../src/tools/protocol-reference/messages.js'
-import { allMessages } from '../../../support/protocol/all-messages.js'
+import { apis } from '../../../../src/protocol/apis.ts'
+import { apiTexts } from '../../../../src/tools/protocol-reference/apis.ts'
+import { fieldPaths, keyOf, sharedTexts } from '../../../../src/tools/protocol-reference/fields.ts'
+import { messageReference } from '../../../../src/tools/protocol-reference/index.ts'
+import { messageTexts, otherMessages } from '../../../../src/tools/protocol-reference/messages.ts'
+import { allMessages } from '../../../support/protocol/all-messages.ts'
 
 const others = Object.values(otherMessages).flat()
 

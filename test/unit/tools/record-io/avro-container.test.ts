@@ -1,8 +1,8 @@
 import { constants, deflateRawSync } from 'node:zlib'
 import t from 'tap'
-import { DEFAULT_LIMITS } from '../../../../src/tools/record-io/read/read-limits.js'
-import { recordFile } from '../../../../src/tools/record-io/read/record-file.js'
-import { BinaryWriter } from '../../../../src/tools/schema-registry/avro/binary-writer.js'
+import { DEFAULT_LIMITS } from '../../../../src/tools/record-io/read/read-limits.ts'
+import { recordFile } from '../../../../src/tools/record-io/read/record-file.ts'
+import { BinaryWriter } from '../../../../src/tools/schema-registry/avro/binary-writer.ts'
 
 /** Reads a container with one block, and returns the data after each schema id. */
 async function read(

@@ -5,15 +5,15 @@ import {
   buildBatch,
   type SkipRecord,
   shownRecords,
-} from '../../../../src/protocol/records/index.js'
-import { commandFilters } from '../../../../src/tools/cli/commands/records/command-filters.js'
-import { byteFilter } from '../../../../src/tools/record-io/display/byte-filter.js'
+} from '../../../../src/protocol/records/index.ts'
+import { commandFilters } from '../../../../src/tools/cli/commands/records/command-filters.ts'
+import { byteFilter } from '../../../../src/tools/record-io/display/byte-filter.ts'
 import {
   encodedData,
   framed,
   HEADERS,
-} from '../../../../src/tools/schema-registry/decoding/framing.js'
-import { ciOrSoak } from '../../../support/soak.js'
+} from '../../../../src/tools/schema-registry/decoding/framing.ts'
+import { ciOrSoak } from '../../../support/soak.ts'
 
 const NAMES = String.raw`"id" "id" "id" "a" "a" "$x" "é" "0" "\u0069d" "i\u0064" "\u0061" "\"id" "\u00e9"`
 const SCALARS = String.raw`7 7 8 -7 0 -0 7.5 7.50 77 7.0 0.7e1 70E-1 1e400 07 "7" "\u0037" "+7" "paid" "p\u0061id" "open"

@@ -1,5 +1,5 @@
 import t from 'tap'
-import { originOf } from '../../../../src/tools/record-io/write/dead-letter-headers.js'
+import { originOf } from '../../../../src/tools/record-io/write/dead-letter-headers.ts'
 
 const originIn = (headers: Readonly<Record<string, string>>) =>
   originOf(Object.entries(headers).map(([key, value]) => ({ key, value: Buffer.from(value) })))

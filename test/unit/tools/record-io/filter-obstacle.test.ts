@@ -1,12 +1,12 @@
 import t from 'tap'
-import { obstacleFinder } from '../../../../src/tools/record-io/display/filter-obstacle.js'
-import type { Condition } from '../../../../src/tools/record-io/display/record-filter.js'
+import { obstacleFinder } from '../../../../src/tools/record-io/display/filter-obstacle.ts'
+import type { Condition } from '../../../../src/tools/record-io/display/record-filter.ts'
 import {
   mergeUntested,
   summarizeUntested,
   untestedWarnings,
-} from '../../../../src/tools/record-io/display/untested-records.js'
-import { framed } from '../../../../src/tools/schema-registry/decoding/framing.js'
+} from '../../../../src/tools/record-io/display/untested-records.ts'
+import { framed } from '../../../../src/tools/schema-registry/decoding/framing.ts'
 
 const field: Condition = { place: 'json', name: 'id', operator: 'is', text: '1' }
 const keyIs = (text: string): Condition => ({ place: 'key', operator: 'is', text })

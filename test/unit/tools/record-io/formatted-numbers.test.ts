@@ -1,5 +1,5 @@
 import t from 'tap'
-import { FormattedNumbers } from '../../../../src/tools/record-io/values/formatted-numbers.js'
+import { FormattedNumbers } from '../../../../src/tools/record-io/values/formatted-numbers.ts'
 
 function normalize(...texts: string[]): string[] {
   const numbers = new FormattedNumbers()

@@ -1,14 +1,14 @@
 import * as fc from 'fast-check'
 import t from 'tap'
-import { runToCompletion } from '../../../../src/env/time/scheduler.js'
-import { jsonItems, parseItem } from '../../../../src/tools/record-io/json/json-lines.js'
+import { runToCompletion } from '../../../../src/env/time/scheduler.ts'
+import { jsonItems, parseItem } from '../../../../src/tools/record-io/json/json-lines.ts'
 import {
   JsonSplitter,
   type SplitDepth,
-} from '../../../../src/tools/record-io/json/json-splitter.js'
-import { openContent } from '../../../../src/tools/record-io/read/file-content.js'
-import { type Json, parseJson, parseJsonInSlices, printJson } from '../../../../src/util/json.js'
-import { exceedsValues } from '../../../../src/util/json-size.js'
+} from '../../../../src/tools/record-io/json/json-splitter.ts'
+import { openContent } from '../../../../src/tools/record-io/read/file-content.ts'
+import { type Json, parseJson, parseJsonInSlices, printJson } from '../../../../src/util/json.ts'
+import { exceedsValues } from '../../../../src/util/json-size.ts'
 
 const tricky = fc.string({ unit: fc.constantFrom(...'"\\[]{},\n a') })
 const values = fc.array(

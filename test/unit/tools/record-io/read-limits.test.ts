@@ -3,8 +3,8 @@ import t from 'tap'
 import {
   DEFAULT_LIMITS,
   type ReadLimits,
-} from '../../../../src/tools/record-io/read/read-limits.js'
-import { recordFile } from '../../../../src/tools/record-io/read/record-file.js'
+} from '../../../../src/tools/record-io/read/read-limits.ts'
+import { recordFile } from '../../../../src/tools/record-io/read/record-file.ts'
 
 async function count(
   name: string,

@@ -1,11 +1,11 @@
 import t from 'tap'
-import { UPLOAD_LIMITS } from '../../../../src/tools/record-io/read/read-limits.js'
-import { type FileOptions, recordFile } from '../../../../src/tools/record-io/read/record-file.js'
+import { UPLOAD_LIMITS } from '../../../../src/tools/record-io/read/read-limits.ts'
+import { type FileOptions, recordFile } from '../../../../src/tools/record-io/read/record-file.ts'
 import {
   checkRowOptions,
   type RowOptions,
-} from '../../../../src/tools/record-io/read/row-options.js'
-import { assertMatch } from '../../../support/assert-match.js'
+} from '../../../../src/tools/record-io/read/row-options.ts'
+import { assertMatch } from '../../../support/assert-match.ts'
 
 async function read(name: string, text: string, options: Partial<FileOptions> = {}) {
   checkRowOptions(options, String)

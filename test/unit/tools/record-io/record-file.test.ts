@@ -1,5 +1,5 @@
 import t from 'tap'
-import { recordFile } from '../../../../src/tools/record-io/read/record-file.js'
+import { recordFile } from '../../../../src/tools/record-io/read/record-file.ts'
 
 async function values(content: string | Buffer, options: object = {}): Promise<string[]> {
   const found: string[] = []

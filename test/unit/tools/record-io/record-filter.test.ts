@@ -1,16 +1,16 @@
 import t, { type Test } from 'tap'
-import { inlineExecutor } from '../../../../src/env/threads/executor.js'
+import { inlineExecutor } from '../../../../src/env/threads/executor.ts'
 import {
   type Condition,
   parseCondition,
   partsOf,
   recordFilter,
   TypeMismatches,
-} from '../../../../src/tools/record-io/display/record-filter.js'
-import { jsonPath } from '../../../../src/tools/record-io/json/json-path.js'
-import { Formats } from '../../../../src/tools/schema-registry/formats.js'
-import type { SchemaType } from '../../../../src/tools/schema-registry/model.js'
-import { parseJson, printJson } from '../../../../src/util/json.js'
+} from '../../../../src/tools/record-io/display/record-filter.ts'
+import { jsonPath } from '../../../../src/tools/record-io/json/json-path.ts'
+import { Formats } from '../../../../src/tools/schema-registry/formats.ts'
+import type { SchemaType } from '../../../../src/tools/schema-registry/model.ts'
+import { parseJson, printJson } from '../../../../src/util/json.ts'
 
 const ORDER = {
   id: 7,

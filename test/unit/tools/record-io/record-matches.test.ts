@@ -2,8 +2,8 @@ import t from 'tap'
 import {
   type Condition,
   parseCondition,
-} from '../../../../src/tools/record-io/display/record-filter.js'
-import { matchFinder } from '../../../../src/tools/record-io/display/record-matches.js'
+} from '../../../../src/tools/record-io/display/record-filter.ts'
+import { matchFinder } from '../../../../src/tools/record-io/display/record-matches.ts'
 
 const RECORD = {
   key: Buffer.from('42'),

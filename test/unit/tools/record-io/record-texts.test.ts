@@ -1,22 +1,22 @@
 import assert from 'node:assert/strict'
 import * as fc from 'fast-check'
 import t from 'tap'
-import { buildBatch, shownRecords } from '../../../../src/protocol/records/index.js'
+import { buildBatch, shownRecords } from '../../../../src/protocol/records/index.ts'
 import {
   byteConditionsOf,
   byteFilter,
-} from '../../../../src/tools/record-io/display/byte-filter.js'
+} from '../../../../src/tools/record-io/display/byte-filter.ts'
 import {
   type Condition,
   parseCondition,
   type RecordData,
   recordFilter,
   TypeMismatches,
-} from '../../../../src/tools/record-io/display/record-filter.js'
-import { matchFinder } from '../../../../src/tools/record-io/display/record-matches.js'
-import { unicodeEscape } from '../../../../src/util/bidi.js'
-import { readableJson } from '../../../../src/util/json-escapes.js'
-import { ciOrSoak } from '../../../support/soak.js'
+} from '../../../../src/tools/record-io/display/record-filter.ts'
+import { matchFinder } from '../../../../src/tools/record-io/display/record-matches.ts'
+import { unicodeEscape } from '../../../../src/util/bidi.ts'
+import { readableJson } from '../../../../src/util/json-escapes.ts'
+import { ciOrSoak } from '../../../support/soak.ts'
 
 const NOT_ASCII = /[\x80-\uffff]/g
 const upperEscape = (unit: string) => `\\u${unicodeEscape(unit).slice(2).toUpperCase()}`

@@ -1,5 +1,5 @@
 import t from 'tap'
-import { ResendSelection } from '../../../../src/tools/record-io/write/resend-selection.js'
+import { ResendSelection } from '../../../../src/tools/record-io/write/resend-selection.ts'
 
 const LIMIT = /exceeds the limit of 100000 records or 256 MiB/
 const recordOf = (value: Buffer | null) => ({ key: null, value, headers: [] })

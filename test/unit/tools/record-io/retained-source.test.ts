@@ -4,9 +4,9 @@ import t from 'tap'
 import type {
   RecordSource,
   SourceRecord,
-} from '../../../../src/tools/record-io/read/record-source.js'
-import { RecordSpool } from '../../../../src/tools/record-io/write/record-spool.js'
-import { RetainedSource } from '../../../../src/tools/record-io/write/retained-source.js'
+} from '../../../../src/tools/record-io/read/record-source.ts'
+import { RecordSpool } from '../../../../src/tools/record-io/write/record-spool.ts'
+import { RetainedSource } from '../../../../src/tools/record-io/write/retained-source.ts'
 
 const bytes = fc.option(fc.uint8Array().map((array) => Buffer.from(array)))
 const number = fc.option(fc.integer({ min: -1, max: 2 ** 42 }), { nil: undefined })

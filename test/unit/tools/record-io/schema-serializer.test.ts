@@ -1,10 +1,10 @@
 import { Ajv2020 } from 'ajv/dist/2020.js'
 import t from 'tap'
-import { inlineExecutor } from '../../../../src/env/threads/executor.js'
-import { schemaSerializer } from '../../../../src/tools/record-io/schemas/schema-serializer.js'
-import { Formats } from '../../../../src/tools/schema-registry/formats.js'
-import type { SchemaType, SubjectSchema } from '../../../../src/tools/schema-registry/model.js'
-import { assertMatch } from '../../../support/assert-match.js'
+import { inlineExecutor } from '../../../../src/env/threads/executor.ts'
+import { schemaSerializer } from '../../../../src/tools/record-io/schemas/schema-serializer.ts'
+import { Formats } from '../../../../src/tools/schema-registry/formats.ts'
+import type { SchemaType, SubjectSchema } from '../../../../src/tools/schema-registry/model.ts'
+import { assertMatch } from '../../../support/assert-match.ts'
 
 const formats = new Formats(inlineExecutor)
 

@@ -1,5 +1,5 @@
 import t from 'tap'
-import { timestampMs } from '../../../../src/tools/record-io/values/timestamp.js'
+import { timestampMs } from '../../../../src/tools/record-io/values/timestamp.ts'
 
 t.test('each stated format gives the same instant', async (t) => {
   for (const text of [

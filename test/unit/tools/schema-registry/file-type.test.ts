@@ -1,5 +1,5 @@
 import t from 'tap'
-import { schemaTypeOfFile } from '../../../../src/tools/schema-registry/file-type.js'
+import { schemaTypeOfFile } from '../../../../src/tools/schema-registry/file-type.ts'
 
 t.test('the top-level type identifies Avro, and otherwise the extension decides', async (t) => {
   for (const [path, text, type] of [

@@ -1,6 +1,6 @@
 import t from 'tap'
-import { Formats } from '../../../../src/tools/schema-registry/formats.js'
-import type { SchemaType } from '../../../../src/tools/schema-registry/model.js'
+import { Formats } from '../../../../src/tools/schema-registry/formats.ts'
+import type { SchemaType } from '../../../../src/tools/schema-registry/model.ts'
 
 const source = (schema: string) => ({ schema, references: [] })
 

@@ -1,19 +1,19 @@
 import t from 'tap'
-import { silentLogger } from '../../../../src/env/logger.js'
-import { systemClocks } from '../../../../src/env/time/clock.js'
-import { ErrorCode, KafkaError } from '../../../../src/protocol/errors.js'
-import { FetchRequest } from '../../../../src/protocol/schema/fetch.js'
-import { ProduceRequest } from '../../../../src/protocol/schema/produce.js'
-import { Admin } from '../../../../src/tools/admin/admin.js'
-import { SchemasLog } from '../../../../src/tools/schema-registry/schemas-log.js'
-import { modeRecord } from '../../../../src/tools/schema-registry/state/records.js'
-import { registerConcurrently } from '../../../support/schema-registry/many-writers.js'
+import { silentLogger } from '../../../../src/env/logger.ts'
+import { systemClocks } from '../../../../src/env/time/clock.ts'
+import { ErrorCode, KafkaError } from '../../../../src/protocol/errors.ts'
+import { FetchRequest } from '../../../../src/protocol/schema/fetch.ts'
+import { ProduceRequest } from '../../../../src/protocol/schema/produce.ts'
+import { Admin } from '../../../../src/tools/admin/admin.ts'
+import { SchemasLog } from '../../../../src/tools/schema-registry/schemas-log.ts'
+import { modeRecord } from '../../../../src/tools/schema-registry/state/records.ts'
+import { registerConcurrently } from '../../../support/schema-registry/many-writers.ts'
 import {
   fields,
   registryOn,
   startRegistry,
-} from '../../../support/schema-registry/started-registry.js'
-import { until } from '../../../support/until.js'
+} from '../../../support/schema-registry/started-registry.ts'
+import { until } from '../../../support/until.ts'
 
 t.test('concurrent registries assign one id per schema and versions without gaps', async (t) => {
   const { registry, parts } = await startRegistry(t)

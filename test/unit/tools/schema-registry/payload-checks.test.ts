@@ -4,10 +4,10 @@ import {
   ExecutorFullError,
   inlineExecutor,
   JobTimeoutError,
-} from '../../../../src/env/threads/executor.js'
-import { avro } from '../../../../src/tools/schema-registry/avro/index.js'
-import { Formats } from '../../../../src/tools/schema-registry/formats.js'
-import { protobuf } from '../../../../src/tools/schema-registry/protobuf/index.js'
+} from '../../../../src/env/threads/executor.ts'
+import { avro } from '../../../../src/tools/schema-registry/avro/index.ts'
+import { Formats } from '../../../../src/tools/schema-registry/formats.ts'
+import { protobuf } from '../../../../src/tools/schema-registry/protobuf/index.ts'
 
 const source = (schema: string) => ({ schema, references: [] })
 const hex = (text: string): Buffer => Buffer.from(text, 'hex')

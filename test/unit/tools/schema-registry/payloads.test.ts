@@ -1,12 +1,12 @@
 import { BinaryWriter, WireType } from '@bufbuild/protobuf/wire'
 import t from 'tap'
-import { inlineExecutor, JobTimeoutError } from '../../../../src/env/threads/executor.js'
-import { Formats } from '../../../../src/tools/schema-registry/formats.js'
-import type { SchemaType } from '../../../../src/tools/schema-registry/model.js'
-import { protobuf } from '../../../../src/tools/schema-registry/protobuf/index.js'
-import { payloadJob } from '../../../../src/tools/schema-registry/validation/jobs.js'
-import { TopicQueues } from '../../../../src/tools/schema-registry/validation/topic-queues.js'
-import { printJson } from '../../../../src/util/json.js'
+import { inlineExecutor, JobTimeoutError } from '../../../../src/env/threads/executor.ts'
+import { Formats } from '../../../../src/tools/schema-registry/formats.ts'
+import type { SchemaType } from '../../../../src/tools/schema-registry/model.ts'
+import { protobuf } from '../../../../src/tools/schema-registry/protobuf/index.ts'
+import { payloadJob } from '../../../../src/tools/schema-registry/validation/jobs.ts'
+import { TopicQueues } from '../../../../src/tools/schema-registry/validation/topic-queues.ts'
+import { printJson } from '../../../../src/util/json.ts'
 
 const source = (schema: string) => ({ schema, references: [] })
 const formats = new Formats(inlineExecutor)

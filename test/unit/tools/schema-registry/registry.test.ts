@@ -1,15 +1,15 @@
 import t from 'tap'
-import { silentLogger } from '../../../../src/env/logger.js'
-import { systemClocks } from '../../../../src/env/time/clock.js'
-import { ErrorCode, KafkaError } from '../../../../src/protocol/errors.js'
-import { SchemaRegistry } from '../../../../src/tools/schema-registry/registry.js'
-import { assertMatch } from '../../../support/assert-match.js'
+import { silentLogger } from '../../../../src/env/logger.ts'
+import { systemClocks } from '../../../../src/env/time/clock.ts'
+import { ErrorCode, KafkaError } from '../../../../src/protocol/errors.ts'
+import { SchemaRegistry } from '../../../../src/tools/schema-registry/registry.ts'
+import { assertMatch } from '../../../support/assert-match.ts'
 import {
   fields,
   plainFormat,
   registryOn,
   startRegistry,
-} from '../../../support/schema-registry/started-registry.js'
+} from '../../../support/schema-registry/started-registry.ts'
 
 const registryError = (errorCode: number, message = /./) => ({
   name: 'RegistryError',

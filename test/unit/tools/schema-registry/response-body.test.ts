@@ -1,6 +1,6 @@
 import t from 'tap'
-import { type Clock, promptClock } from '../../../../src/env/time/clock.js'
-import { serializeResponse } from '../../../../src/tools/schema-registry/http/response-body.js'
+import { type Clock, promptClock } from '../../../../src/env/time/clock.ts'
+import { serializeResponse } from '../../../../src/tools/schema-registry/http/response-body.ts'
 
 function* schemas(count: number, length: number) {
   for (let id = 0; id < count; id++) yield { id, schema: 'ä'.repeat(length) }

@@ -1,10 +1,10 @@
 import t from 'tap'
-import { inlineExecutor } from '../../../../src/env/threads/executor.js'
-import { Formats } from '../../../../src/tools/schema-registry/formats.js'
-import type { SchemaType } from '../../../../src/tools/schema-registry/model.js'
-import { reviewChange } from '../../../../src/tools/schema-registry/review.js'
-import type { Reading } from '../../../../src/tools/schema-registry/review-model.js'
-import { record } from '../../../support/schema-registry/schema-commands.js'
+import { inlineExecutor } from '../../../../src/env/threads/executor.ts'
+import { Formats } from '../../../../src/tools/schema-registry/formats.ts'
+import type { SchemaType } from '../../../../src/tools/schema-registry/model.ts'
+import { reviewChange } from '../../../../src/tools/schema-registry/review.ts'
+import type { Reading } from '../../../../src/tools/schema-registry/review-model.ts'
+import { record } from '../../../support/schema-registry/schema-commands.ts'
 
 const formats = new Formats(inlineExecutor)
 const sourceOf = (schema: string) => ({ schema, references: [] })

@@ -1,5 +1,5 @@
 import t from 'tap'
-import { importsOf } from '../../../../src/tools/schema-registry/schema-imports.js'
+import { importsOf } from '../../../../src/tools/schema-registry/schema-imports.ts'
 
 t.test('a JSON Schema does not import itself', async (t) => {
   const schema = { $id: 'urn:a', anyOf: [{ $ref: 'urn:a#/x' }, { $ref: 'http://b/c' }] }

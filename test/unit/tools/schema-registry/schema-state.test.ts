@@ -5,9 +5,9 @@ import {
   type RegistryRecord,
   removedSchema,
   schemaRecord,
-} from '../../../../src/tools/schema-registry/state/records.js'
-import { SchemaState } from '../../../../src/tools/schema-registry/state/schema-state.js'
-import { assertMatch } from '../../../support/assert-match.js'
+} from '../../../../src/tools/schema-registry/state/records.ts'
+import { SchemaState } from '../../../../src/tools/schema-registry/state/schema-state.ts'
+import { assertMatch } from '../../../support/assert-match.ts'
 
 const replay = (records: readonly RegistryRecord[]): SchemaState => {
   const state = new SchemaState()

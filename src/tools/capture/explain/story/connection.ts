@@ -1,18 +1,18 @@
-import { ErrorCode } from '../../../../protocol/errors.js'
+import { ErrorCode } from '../../../../protocol/errors.ts'
 import {
   ApiVersionsRequest,
   ApiVersionsResponse,
-} from '../../../../protocol/schema/api-versions.js'
+} from '../../../../protocol/schema/api-versions.ts'
 import {
   SaslAuthenticateRequest,
   SaslAuthenticateResponse,
-} from '../../../../protocol/schema/sasl-authenticate.js'
+} from '../../../../protocol/schema/sasl-authenticate.ts'
 import {
   SaslHandshakeRequest,
   SaslHandshakeResponse,
-} from '../../../../protocol/schema/sasl-handshake.js'
-import { counted, listed } from '../../../../util/format.js'
-import { summarizer } from './sentence.js'
+} from '../../../../protocol/schema/sasl-handshake.ts'
+import { counted, listed } from '../../../../util/format.ts'
+import { summarizer } from './sentence.ts'
 
 const apiVersions = summarizer(ApiVersionsRequest, ApiVersionsResponse, ({ request, response }) => {
   const { clientSoftwareName: name, clientSoftwareVersion: version } = request

@@ -1,17 +1,17 @@
-import { type ApiName, apiName } from '../../../../protocol/api-keys.js'
+import { type ApiName, apiName } from '../../../../protocol/api-keys.ts'
 import {
   AlterPartitionRequest,
   AlterPartitionResponse,
-} from '../../../../protocol/schema/alter-partition.js'
+} from '../../../../protocol/schema/alter-partition.ts'
 import {
   BeginQuorumEpochRequest,
   BeginQuorumEpochResponse,
-} from '../../../../protocol/schema/begin-quorum-epoch.js'
-import { EnvelopeRequest, EnvelopeResponse } from '../../../../protocol/schema/envelope.js'
-import { VoteRequest, VoteResponse } from '../../../../protocol/schema/vote.js'
-import { partitionName } from '../../../../protocol/topic-partition.js'
-import { listed } from '../../../../util/format.js'
-import { summarizer } from './sentence.js'
+} from '../../../../protocol/schema/begin-quorum-epoch.ts'
+import { EnvelopeRequest, EnvelopeResponse } from '../../../../protocol/schema/envelope.ts'
+import { VoteRequest, VoteResponse } from '../../../../protocol/schema/vote.ts'
+import { partitionName } from '../../../../protocol/topic-partition.ts'
+import { listed } from '../../../../util/format.ts'
+import { summarizer } from './sentence.ts'
 
 const vote = summarizer(VoteRequest, VoteResponse, ({ request, response, exchange }) => {
   const ballot = request.topics[0]?.partitions[0]

@@ -1,7 +1,7 @@
-import { ZERO_UUID } from '../../../../protocol/codec/index.js'
-import { FetchRequest, FetchResponse } from '../../../../protocol/schema/fetch.js'
-import type { Exchange } from '../../exchange.js'
-import { readExchange } from './reading.js'
+import { ZERO_UUID } from '../../../../protocol/codec/index.ts'
+import { FetchRequest, FetchResponse } from '../../../../protocol/schema/fetch.ts'
+import type { Exchange } from '../../exchange.ts'
+import { readExchange } from './reading.ts'
 
 /** A fetched partition, with the offsets that its leader last reported. */
 export interface KnownPartition {

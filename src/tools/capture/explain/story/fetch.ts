@@ -1,9 +1,9 @@
-import { ErrorCode, errorName } from '../../../../protocol/errors.js'
-import { FetchRequest, FetchResponse } from '../../../../protocol/schema/fetch.js'
-import { partitionName } from '../../../../protocol/topic-partition.js'
-import { counted, formatDuration, listed } from '../../../../util/format.js'
-import type { KnownPartition } from './fetch-sessions.js'
-import { countRecords, type RecordCounts } from './record-counts.js'
+import { ErrorCode, errorName } from '../../../../protocol/errors.ts'
+import { FetchRequest, FetchResponse } from '../../../../protocol/schema/fetch.ts'
+import { partitionName } from '../../../../protocol/topic-partition.ts'
+import { counted, formatDuration, listed } from '../../../../util/format.ts'
+import type { KnownPartition } from './fetch-sessions.ts'
+import { countRecords, type RecordCounts } from './record-counts.ts'
 import {
   type DecodedExchange,
   describeErrors,
@@ -11,7 +11,7 @@ import {
   summarizer,
   type Tone,
   topicOf,
-} from './sentence.js'
+} from './sentence.ts'
 
 const READ_COMMITTED = 1
 /** Maximum number of partitions explained individually. */

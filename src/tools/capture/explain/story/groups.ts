@@ -1,28 +1,28 @@
-import { ErrorCode } from '../../../../protocol/errors.js'
+import { ErrorCode } from '../../../../protocol/errors.ts'
 import {
   ConsumerGroupHeartbeatRequest,
   ConsumerGroupHeartbeatResponse,
-} from '../../../../protocol/schema/consumer-group-heartbeat.js'
+} from '../../../../protocol/schema/consumer-group-heartbeat.ts'
 import {
   FindCoordinatorRequest,
   FindCoordinatorResponse,
-} from '../../../../protocol/schema/find-coordinator.js'
-import { HeartbeatRequest, HeartbeatResponse } from '../../../../protocol/schema/heartbeat.js'
-import { JoinGroupRequest, JoinGroupResponse } from '../../../../protocol/schema/join-group.js'
-import { LeaveGroupRequest, LeaveGroupResponse } from '../../../../protocol/schema/leave-group.js'
+} from '../../../../protocol/schema/find-coordinator.ts'
+import { HeartbeatRequest, HeartbeatResponse } from '../../../../protocol/schema/heartbeat.ts'
+import { JoinGroupRequest, JoinGroupResponse } from '../../../../protocol/schema/join-group.ts'
+import { LeaveGroupRequest, LeaveGroupResponse } from '../../../../protocol/schema/leave-group.ts'
 import {
   OffsetCommitRequest,
   OffsetCommitResponse,
-} from '../../../../protocol/schema/offset-commit.js'
+} from '../../../../protocol/schema/offset-commit.ts'
 import {
   OffsetFetchRequest,
   OffsetFetchResponse,
-} from '../../../../protocol/schema/offset-fetch.js'
-import { SyncGroupRequest, SyncGroupResponse } from '../../../../protocol/schema/sync-group.js'
-import { partitionName } from '../../../../protocol/topic-partition.js'
-import { counted, listed } from '../../../../util/format.js'
-import { assignedIn } from '../consumer-protocol.js'
-import { summarizer, topicOf } from './sentence.js'
+} from '../../../../protocol/schema/offset-fetch.ts'
+import { SyncGroupRequest, SyncGroupResponse } from '../../../../protocol/schema/sync-group.ts'
+import { partitionName } from '../../../../protocol/topic-partition.ts'
+import { counted, listed } from '../../../../util/format.ts'
+import { assignedIn } from '../consumer-protocol.ts'
+import { summarizer, topicOf } from './sentence.ts'
 
 const TRANSACTION = 1
 const LEAVE_EPOCH = -1

@@ -1,15 +1,15 @@
-import { ErrorCode } from '../../../../protocol/errors.js'
+import { ErrorCode } from '../../../../protocol/errors.ts'
 import {
   ListOffsetsRequest,
   ListOffsetsResponse,
-} from '../../../../protocol/schema/list-offsets.js'
-import { MetadataRequest, MetadataResponse } from '../../../../protocol/schema/metadata.js'
-import { ProduceRequest, ProduceResponse } from '../../../../protocol/schema/produce.js'
-import { partitionName } from '../../../../protocol/topic-partition.js'
-import { counted, listed, plural } from '../../../../util/format.js'
-import { SPECIAL_TIMESTAMPS } from '../meaning.js'
-import { countRecords } from './record-counts.js'
-import { describeFailures, summarizer, topicOf } from './sentence.js'
+} from '../../../../protocol/schema/list-offsets.ts'
+import { MetadataRequest, MetadataResponse } from '../../../../protocol/schema/metadata.ts'
+import { ProduceRequest, ProduceResponse } from '../../../../protocol/schema/produce.ts'
+import { partitionName } from '../../../../protocol/topic-partition.ts'
+import { counted, listed, plural } from '../../../../util/format.ts'
+import { SPECIAL_TIMESTAMPS } from '../meaning.ts'
+import { countRecords } from './record-counts.ts'
+import { describeFailures, summarizer, topicOf } from './sentence.ts'
 
 const ACKS: Readonly<Record<number, string>> = {
   0: 'with acks=0',

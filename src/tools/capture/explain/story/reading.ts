@@ -1,18 +1,18 @@
-import { decode } from '../../../../protocol/codec/codec.js'
-import { type Fields, structFields, type WireType } from '../../../../protocol/codec/field.js'
+import { decode } from '../../../../protocol/codec/codec.ts'
+import { type Fields, structFields, type WireType } from '../../../../protocol/codec/field.ts'
 import {
   RequestHeader,
   ResponseHeader,
   requestHeaderVersion,
   responseHeaderVersion,
   responseVersion,
-} from '../../../../protocol/codec/headers.js'
-import { DecodeError, includes, type Message } from '../../../../protocol/codec/index.js'
-import { planStruct } from '../../../../protocol/codec/plan.js'
-import type { Annotation } from '../../annotate/annotation.js'
-import { contextOf } from '../../annotate/context.js'
-import { annotate } from '../../annotate/message.js'
-import type { Exchange, Frame } from '../../exchange.js'
+} from '../../../../protocol/codec/headers.ts'
+import { DecodeError, includes, type Message } from '../../../../protocol/codec/index.ts'
+import { planStruct } from '../../../../protocol/codec/plan.ts'
+import type { Annotation } from '../../annotate/annotation.ts'
+import { contextOf } from '../../annotate/context.ts'
+import { annotate } from '../../annotate/message.ts'
+import type { Exchange, Frame } from '../../exchange.ts'
 
 /** Maximum number of values read from an incomplete message; enough for a summary. */
 const MAX_VALUES = 1000

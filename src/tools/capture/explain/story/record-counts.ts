@@ -7,7 +7,7 @@ import {
   magic,
   producerId,
   recordsCount,
-} from '../../../../protocol/records/batch.js'
+} from '../../../../protocol/records/batch.ts'
 
 /** Record counts from batch headers. In truncated data, only batches with a complete header count. */
 export interface RecordCounts {

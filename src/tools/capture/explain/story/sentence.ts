@@ -1,9 +1,9 @@
-import type { Message } from '../../../../protocol/codec/index.js'
-import { ErrorCode, type ErrorName, errorName } from '../../../../protocol/errors.js'
-import { listed } from '../../../../util/format.js'
-import { errorReferences } from '../../../protocol-reference/errors.js'
-import type { Exchange } from '../../exchange.js'
-import type { KnownPartition } from './fetch-sessions.js'
+import type { Message } from '../../../../protocol/codec/index.ts'
+import { ErrorCode, type ErrorName, errorName } from '../../../../protocol/errors.ts'
+import { listed } from '../../../../util/format.ts'
+import { errorReferences } from '../../../protocol-reference/errors.ts'
+import type { Exchange } from '../../exchange.ts'
+import type { KnownPartition } from './fetch-sessions.ts'
 
 /** The severity of an exchange's result. `quiet` marks routine traffic. */
 export type Tone = 'good' | 'quiet' | 'waiting' | 'warn' | 'bad'

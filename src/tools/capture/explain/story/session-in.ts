@@ -1,7 +1,7 @@
-import type { BrokerServices } from '../../../../broker/services.js'
-import { ZERO_UUID } from '../../../../protocol/codec/index.js'
-import { KafkaError } from '../../../../protocol/errors.js'
-import type { KnownPartition } from './fetch-sessions.js'
+import type { BrokerServices } from '../../../../broker/services.ts'
+import { ZERO_UUID } from '../../../../protocol/codec/index.ts'
+import { KafkaError } from '../../../../protocol/errors.ts'
+import type { KnownPartition } from './fetch-sessions.ts'
 
 /** Returns the state of a fetch session in a local broker; undefined for an unknown session. */
 export function sessionIn(

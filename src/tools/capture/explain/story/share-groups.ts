@@ -1,17 +1,17 @@
-import { AcknowledgeType } from '../../../../broker/share/in-flight-records.js'
-import { ErrorCode } from '../../../../protocol/errors.js'
+import { AcknowledgeType } from '../../../../broker/share/in-flight-records.ts'
+import { ErrorCode } from '../../../../protocol/errors.ts'
 import {
   ShareAcknowledgeRequest,
   ShareAcknowledgeResponse,
-} from '../../../../protocol/schema/share-acknowledge.js'
-import { ShareFetchRequest, ShareFetchResponse } from '../../../../protocol/schema/share-fetch.js'
+} from '../../../../protocol/schema/share-acknowledge.ts'
+import { ShareFetchRequest, ShareFetchResponse } from '../../../../protocol/schema/share-fetch.ts'
 import {
   ShareGroupHeartbeatRequest,
   ShareGroupHeartbeatResponse,
-} from '../../../../protocol/schema/share-group-heartbeat.js'
-import { partitionName } from '../../../../protocol/topic-partition.js'
-import { counted, formatDuration, listed } from '../../../../util/format.js'
-import { type Background, summarizer } from './sentence.js'
+} from '../../../../protocol/schema/share-group-heartbeat.ts'
+import { partitionName } from '../../../../protocol/topic-partition.ts'
+import { counted, formatDuration, listed } from '../../../../util/format.ts'
+import { type Background, summarizer } from './sentence.ts'
 
 const LEAVE_EPOCH = -1
 const FINAL_EPOCH = -1

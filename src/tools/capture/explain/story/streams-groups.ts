@@ -1,10 +1,10 @@
-import { ErrorCode } from '../../../../protocol/errors.js'
+import { ErrorCode } from '../../../../protocol/errors.ts'
 import {
   StreamsGroupHeartbeatRequest,
   StreamsGroupHeartbeatResponse,
-} from '../../../../protocol/schema/streams-group-heartbeat.js'
-import { listed } from '../../../../util/format.js'
-import { summarizer } from './sentence.js'
+} from '../../../../protocol/schema/streams-group-heartbeat.ts'
+import { listed } from '../../../../util/format.ts'
+import { summarizer } from './sentence.ts'
 
 const LEAVE_EPOCH = -1
 const STATIC_LEAVE_EPOCH = -2

@@ -1,18 +1,18 @@
-import { ErrorCode } from '../../../../protocol/errors.js'
+import { ErrorCode } from '../../../../protocol/errors.ts'
 import {
   CreatePartitionsRequest,
   CreatePartitionsResponse,
-} from '../../../../protocol/schema/create-partitions.js'
+} from '../../../../protocol/schema/create-partitions.ts'
 import {
   CreateTopicsRequest,
   CreateTopicsResponse,
-} from '../../../../protocol/schema/create-topics.js'
+} from '../../../../protocol/schema/create-topics.ts'
 import {
   DeleteTopicsRequest,
   DeleteTopicsResponse,
-} from '../../../../protocol/schema/delete-topics.js'
-import { counted, listed } from '../../../../util/format.js'
-import { summarizer, topicOf } from './sentence.js'
+} from '../../../../protocol/schema/delete-topics.ts'
+import { counted, listed } from '../../../../util/format.ts'
+import { summarizer, topicOf } from './sentence.ts'
 
 interface Result {
   readonly errorCode: number

@@ -1,24 +1,24 @@
-import { ErrorCode } from '../../../../protocol/errors.js'
+import { ErrorCode } from '../../../../protocol/errors.ts'
 import {
   AddOffsetsToTxnRequest,
   AddOffsetsToTxnResponse,
-} from '../../../../protocol/schema/add-offsets-to-txn.js'
+} from '../../../../protocol/schema/add-offsets-to-txn.ts'
 import {
   AddPartitionsToTxnRequest,
   AddPartitionsToTxnResponse,
-} from '../../../../protocol/schema/add-partitions-to-txn.js'
-import { EndTxnRequest, EndTxnResponse } from '../../../../protocol/schema/end-txn.js'
+} from '../../../../protocol/schema/add-partitions-to-txn.ts'
+import { EndTxnRequest, EndTxnResponse } from '../../../../protocol/schema/end-txn.ts'
 import {
   InitProducerIdRequest,
   InitProducerIdResponse,
-} from '../../../../protocol/schema/init-producer-id.js'
+} from '../../../../protocol/schema/init-producer-id.ts'
 import {
   TxnOffsetCommitRequest,
   TxnOffsetCommitResponse,
-} from '../../../../protocol/schema/txn-offset-commit.js'
-import { partitionName } from '../../../../protocol/topic-partition.js'
-import { listed } from '../../../../util/format.js'
-import { summarizer, topicOf } from './sentence.js'
+} from '../../../../protocol/schema/txn-offset-commit.ts'
+import { partitionName } from '../../../../protocol/topic-partition.ts'
+import { listed } from '../../../../util/format.ts'
+import { summarizer, topicOf } from './sentence.ts'
 
 const initProducerId = summarizer(
   InitProducerIdRequest,

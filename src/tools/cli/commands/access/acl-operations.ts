@@ -1,22 +1,22 @@
-import type { RequestClient } from '../../../../client/node-client.js'
-import { ErrorCode, KafkaError } from '../../../../protocol/errors.js'
-import { type AclEnum, aclCode, aclName } from '../../../../security/acl/acl-codes.js'
-import { CLUSTER_NAME } from '../../../../security/authorizer.js'
-import { withAdvice } from '../../../../util/error-message.js'
-import { counted } from '../../../../util/format.js'
+import type { RequestClient } from '../../../../client/node-client.ts'
+import { ErrorCode, KafkaError } from '../../../../protocol/errors.ts'
+import { type AclEnum, aclCode, aclName } from '../../../../security/acl/acl-codes.ts'
+import { CLUSTER_NAME } from '../../../../security/authorizer.ts'
+import { withAdvice } from '../../../../util/error-message.ts'
+import { counted } from '../../../../util/format.ts'
 import {
   type AclFilter,
   createAcls,
   deleteAcls,
   findAcls,
   type NewAcl,
-} from '../../../admin/access.js'
-import type { CommandOutput } from '../../context/command.js'
-import type { OptionName, ValueName } from '../../parsing/options.js'
-import { UsageError, withUsageErrors } from '../../parsing/usage.js'
-import { listOf } from '../../parsing/values.js'
-import { cell, table } from '../../terminal/table.js'
-import type { AclCall, AclOptions } from './acl-options.js'
+} from '../../../admin/access.ts'
+import type { CommandOutput } from '../../context/command.ts'
+import type { OptionName, ValueName } from '../../parsing/options.ts'
+import { UsageError, withUsageErrors } from '../../parsing/usage.ts'
+import { listOf } from '../../parsing/values.ts'
+import { cell, table } from '../../terminal/table.ts'
+import type { AclCall, AclOptions } from './acl-options.ts'
 
 /** The code that matches everything, in each of Kafka's ACL enums. */
 const ANY = 1

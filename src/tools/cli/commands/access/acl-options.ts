@@ -1,5 +1,5 @@
-import type { CommandContext } from '../../context/command.js'
-import type { Options } from '../../parsing/options.js'
+import type { CommandContext } from '../../context/command.ts'
+import type { Options } from '../../parsing/options.ts'
 
 export const aclOptions = {
   principal: { value: 'USER', help: 'Select a principal; alice means User:alice', multiple: true },

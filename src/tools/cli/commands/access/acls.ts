@@ -1,10 +1,10 @@
-import type { NeededAcls } from '../../../embedded/options/needed-acls.js'
-import { type CommandForm, withOptions } from '../../context/command.js'
-import type { OptionSet } from '../../parsing/options.js'
-import { ACL_FORMATS, type AclFormat, neededAclLines } from '../../terminal/needed-acls.js'
-import { aclOptions } from './acl-options.js'
+import type { NeededAcls } from '../../../embedded/options/needed-acls.ts'
+import { type CommandForm, withOptions } from '../../context/command.ts'
+import type { OptionSet } from '../../parsing/options.ts'
+import { ACL_FORMATS, type AclFormat, neededAclLines } from '../../terminal/needed-acls.ts'
+import { aclOptions } from './acl-options.ts'
 
-const operations = () => import('./acl-operations.js')
+const operations = () => import('./acl-operations.ts')
 
 const spellings: Omit<OptionSet, 'options'> = {
   aliases: {

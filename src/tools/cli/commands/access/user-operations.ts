@@ -1,20 +1,20 @@
-import { systemRandom } from '../../../../env/random.js'
-import { isScram, ScramMechanism, scramOfType } from '../../../../security/sasl/scram/mechanism.js'
+import { systemRandom } from '../../../../env/random.ts'
+import { isScram, ScramMechanism, scramOfType } from '../../../../security/sasl/scram/mechanism.ts'
 import {
   changeScramUsers,
   type ScramPassword,
   type ScramUser,
   scramUpsertion,
   scramUsers,
-} from '../../../admin/access.js'
-import { applyInOrder } from '../../../admin/changes.js'
-import { byName } from '../../../admin/configs.js'
-import type { CommandContext, CommandOutput } from '../../context/command.js'
-import type { Value } from '../../parsing/options.js'
-import { UsageError } from '../../parsing/usage.js'
-import { inputLines } from '../../terminal/input-lines.js'
-import { cell, table } from '../../terminal/table.js'
-import { isStdinTerminal } from '../../terminal/terminal.js'
+} from '../../../admin/access.ts'
+import { applyInOrder } from '../../../admin/changes.ts'
+import { byName } from '../../../admin/configs.ts'
+import type { CommandContext, CommandOutput } from '../../context/command.ts'
+import type { Value } from '../../parsing/options.ts'
+import { UsageError } from '../../parsing/usage.ts'
+import { inputLines } from '../../terminal/input-lines.ts'
+import { cell, table } from '../../terminal/table.ts'
+import { isStdinTerminal } from '../../terminal/terminal.ts'
 
 const userModel = ({ user, credentialInfos }: ScramUser) => ({
   name: user,

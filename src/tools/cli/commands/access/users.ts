@@ -1,6 +1,6 @@
-import { type CommandForm, withOptions } from '../../context/command.js'
+import { type CommandForm, withOptions } from '../../context/command.ts'
 
-const operations = () => import('./user-operations.js')
+const operations = () => import('./user-operations.ts')
 
 export const userCommands: readonly CommandForm[] = [
   {

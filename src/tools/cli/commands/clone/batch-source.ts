@@ -1,5 +1,5 @@
-import { isRetriablePartitionError } from '../../../../client/retry.js'
-import { pause } from '../../../../env/time/clock.js'
+import { isRetriablePartitionError } from '../../../../client/retry.ts'
+import { pause } from '../../../../env/time/clock.ts'
 import {
   baseOffset,
   batchesOf,
@@ -9,16 +9,16 @@ import {
   magic,
   nextBatch,
   nextOffset,
-} from '../../../../protocol/records/index.js'
-import { partitionName } from '../../../../protocol/topic-partition.js'
-import type { ClusterClient } from '../../../cluster-client/cluster-client.js'
-import { AbortedTransactions } from '../../../cluster-client/consumer/aborted-transactions.js'
-import { fetchPartition } from '../../../cluster-client/consumer/fetch.js'
-import type { OffsetRange } from '../../../cluster-client/consumer/fetched-records.js'
+} from '../../../../protocol/records/index.ts'
+import { partitionName } from '../../../../protocol/topic-partition.ts'
+import type { ClusterClient } from '../../../cluster-client/cluster-client.ts'
+import { AbortedTransactions } from '../../../cluster-client/consumer/aborted-transactions.ts'
+import { fetchPartition } from '../../../cluster-client/consumer/fetch.ts'
+import type { OffsetRange } from '../../../cluster-client/consumer/fetched-records.ts'
 import {
   EMPTY_BACKOFF_MS,
   MAX_EMPTY_RESPONSES,
-} from '../../../cluster-client/consumer/partition-scan.js'
+} from '../../../cluster-client/consumer/partition-scan.ts'
 
 const MAX_FETCH_BYTES = 2 * 1024 * 1024
 const MIN_FETCH_BYTES = 4096
@@ -41,11 +41,12 @@ export class BatchSource {
   readonly #fetchBytes: number
   /** The monotonic time at which the rate allows the bytes that have been fetched. */
   #allowedAtMs: number
+  private readonly brokers: ClusterClient
+  private readonly bytesPerSecond
 
-  constructor(
-    private readonly brokers: ClusterClient,
-    private readonly bytesPerSecond = Infinity,
-  ) {
+  constructor(brokers: ClusterClient, bytesPerSecond = Infinity) {
+    this.brokers = brokers
+    this.bytesPerSecond = bytesPerSecond
     const share = Math.floor(bytesPerSecond * FETCH_SHARE)
     this.#fetchBytes = Math.max(MIN_FETCH_BYTES, Math.min(MAX_FETCH_BYTES, share))
     this.#allowedAtMs = brokers.clock.monotonicMs()

@@ -1,10 +1,10 @@
-import { OFFSETS_TOPIC } from '../../../../coordinator/group/offsets-topic.js'
-import { ErrorCode } from '../../../../protocol/errors.js'
-import { listed } from '../../../../util/format.js'
-import { mapInBatches } from '../../../../util/map-in-batches.js'
-import { committedOffsets, groupIds } from '../../../admin/inspect/groups.js'
-import type { ClusterClient } from '../../../cluster-client/cluster-client.js'
-import type { ClonedGroup } from '../../../embedded/seed/clone/description.js'
+import { OFFSETS_TOPIC } from '../../../../coordinator/group/offsets-topic.ts'
+import { ErrorCode } from '../../../../protocol/errors.ts'
+import { listed } from '../../../../util/format.ts'
+import { mapInBatches } from '../../../../util/map-in-batches.ts'
+import { committedOffsets, groupIds } from '../../../admin/inspect/groups.ts'
+import type { ClusterClient } from '../../../cluster-client/cluster-client.ts'
+import type { ClonedGroup } from '../../../embedded/seed/clone/description.ts'
 
 /** Reads the committed offsets of groups. @throws Error if a group has none */
 export async function readGroups(

@@ -1,24 +1,24 @@
-import { partitionName, type TopicPartition } from '../../../../protocol/topic-partition.js'
-import { listed } from '../../../../util/format.js'
+import { partitionName, type TopicPartition } from '../../../../protocol/topic-partition.ts'
+import { listed } from '../../../../util/format.ts'
 import {
   boundsOf,
   END,
   type Position,
   resolvePosition,
   searchWarning,
-} from '../../../admin/position.js'
-import type { ClusterClient } from '../../../cluster-client/cluster-client.js'
-import type { OffsetRange } from '../../../cluster-client/consumer/fetched-records.js'
+} from '../../../admin/position.ts'
+import type { ClusterClient } from '../../../cluster-client/cluster-client.ts'
+import type { OffsetRange } from '../../../cluster-client/consumer/fetched-records.ts'
 import {
   LATEST,
   listOffsets,
   offsetIn,
   READ_COMMITTED,
-} from '../../../cluster-client/list-offsets.js'
-import type { ClonedGroup } from '../../../embedded/seed/clone/description.js'
-import { UsageError } from '../../parsing/usage.js'
-import { parsePosition, refuseTimestamp } from '../../parsing/values.js'
-import type { CloneCall } from './options.js'
+} from '../../../cluster-client/list-offsets.ts'
+import type { ClonedGroup } from '../../../embedded/seed/clone/description.ts'
+import { UsageError } from '../../parsing/usage.ts'
+import { parsePosition, refuseTimestamp } from '../../parsing/values.ts'
+import type { CloneCall } from './options.ts'
 
 export interface RangeOptions {
   readonly from: Position | undefined

@@ -1,16 +1,16 @@
-import { hasCode } from '../../../../client/retry.js'
-import { ErrorCode } from '../../../../protocol/errors.js'
-import { partitionName } from '../../../../protocol/topic-partition.js'
-import { addToMessage } from '../../../../util/error-message.js'
-import type { OffsetRange } from '../../../cluster-client/consumer/fetched-records.js'
-import type { ClonedPartition } from '../../../embedded/seed/clone/description.js'
-import { Progress } from '../../terminal/progress.js'
-import { unusedName } from '../init/file-names.js'
-import type { BatchSource } from './batch-source.js'
-import type { CloneCall } from './options.js'
-import { type CopyListener, PartitionFile } from './partition-file.js'
-import { sizeText } from './sizes.js'
-import { UsedSchemas } from './used-schemas.js'
+import { hasCode } from '../../../../client/retry.ts'
+import { ErrorCode } from '../../../../protocol/errors.ts'
+import { partitionName } from '../../../../protocol/topic-partition.ts'
+import { addToMessage } from '../../../../util/error-message.ts'
+import type { OffsetRange } from '../../../cluster-client/consumer/fetched-records.ts'
+import type { ClonedPartition } from '../../../embedded/seed/clone/description.ts'
+import { Progress } from '../../terminal/progress.ts'
+import { unusedName } from '../init/file-names.ts'
+import type { BatchSource } from './batch-source.ts'
+import type { CloneCall } from './options.ts'
+import { type CopyListener, PartitionFile } from './partition-file.ts'
+import { sizeText } from './sizes.ts'
+import { UsedSchemas } from './used-schemas.ts'
 
 /** The number of partitions that are fetched at once. With the size of a fetch, it bounds the memory. */
 const CONCURRENCY = 8
@@ -28,13 +28,19 @@ export class RecordCopy implements CopyListener {
   readonly #progress: Progress
   #estimate = 0
   #failure: Error | undefined
+  private readonly source: BatchSource
+  private readonly ranges: readonly OffsetRange[]
+  private readonly maxBytes: number
 
   constructor(
     { clock }: CloneCall,
-    private readonly source: BatchSource,
-    private readonly ranges: readonly OffsetRange[],
-    private readonly maxBytes: number,
+    source: BatchSource,
+    ranges: readonly OffsetRange[],
+    maxBytes: number,
   ) {
+    this.source = source
+    this.ranges = ranges
+    this.maxBytes = maxBytes
     this.#progress = new Progress(clock)
   }
 

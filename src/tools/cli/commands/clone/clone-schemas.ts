@@ -1,21 +1,24 @@
-import { hasCode } from '../../../../client/retry.js'
-import { ErrorCode } from '../../../../protocol/errors.js'
-import { listed } from '../../../../util/format.js'
-import { mapInBatches } from '../../../../util/map-in-batches.js'
-import type { CopiedSubject } from '../../../record-io/schemas/schema-copy.js'
-import { type SubjectSource, subjectsWith } from '../../../record-io/schemas/subject-history.js'
-import { openSchemaStore } from '../../context/schema-store.js'
-import { copySubjects, subjectsOfTopics } from '../init/copy-subjects.js'
-import type { CloneCall } from './options.js'
-import type { UsedSchemas } from './used-schemas.js'
+import { hasCode } from '../../../../client/retry.ts'
+import { ErrorCode } from '../../../../protocol/errors.ts'
+import { listed } from '../../../../util/format.ts'
+import { mapInBatches } from '../../../../util/map-in-batches.ts'
+import type { CopiedSubject } from '../../../record-io/schemas/schema-copy.ts'
+import { type SubjectSource, subjectsWith } from '../../../record-io/schemas/subject-history.ts'
+import { openSchemaStore } from '../../context/schema-store.ts'
+import { copySubjects, subjectsOfTopics } from '../init/copy-subjects.ts'
+import type { CloneCall } from './options.ts'
+import type { UsedSchemas } from './used-schemas.ts'
 
 /** The registry of the source. */
 export class SourceRegistry {
-  private constructor(
-    /** Undefined if the registry has no subjects that this user can read. */
-    private readonly source: SubjectSource | undefined,
-    readonly close: () => Promise<void>,
-  ) {}
+  /** Undefined if the registry has no subjects that this user can read. */
+  private readonly source: SubjectSource | undefined
+  readonly close: () => Promise<void>
+
+  private constructor(source: SubjectSource | undefined, close: () => Promise<void>) {
+    this.source = source
+    this.close = close
+  }
 
   /** Sends a first request, so that a wrong address fails before any record is copied. */
   static async open(call: CloneCall): Promise<SourceRegistry> {

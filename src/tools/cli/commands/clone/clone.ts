@@ -1,36 +1,36 @@
-import { absolutePath } from '../../../../env/disk/absolute-path.js'
+import { absolutePath } from '../../../../env/disk/absolute-path.ts'
 import {
   createNewPrivateDirectory,
   namedPathType,
   writePrivateFile,
-} from '../../../../env/disk/host-files.js'
-import { NodeDisk } from '../../../../env/disk/node-disk.js'
-import { exitProcess } from '../../../../env/process/signals.js'
-import { partitionName } from '../../../../protocol/topic-partition.js'
-import { counted, listed } from '../../../../util/format.js'
-import { groupBy } from '../../../../util/group-by.js'
-import { samsaCommand, shellOption } from '../../../../util/shell-quote.js'
-import type { ClusterClient } from '../../../cluster-client/cluster-client.js'
+} from '../../../../env/disk/host-files.ts'
+import { NodeDisk } from '../../../../env/disk/node-disk.ts'
+import { exitProcess } from '../../../../env/process/signals.ts'
+import { partitionName } from '../../../../protocol/topic-partition.ts'
+import { counted, listed } from '../../../../util/format.ts'
+import { groupBy } from '../../../../util/group-by.ts'
+import { samsaCommand, shellOption } from '../../../../util/shell-quote.ts'
+import type { ClusterClient } from '../../../cluster-client/cluster-client.ts'
 import {
   CLONE_FORMAT,
   CLONE_VERSION,
   type CloneDescription,
   type ClonedGroup,
   DESCRIPTION_FILE,
-} from '../../../embedded/seed/clone/description.js'
-import type { CommandOutput } from '../../context/command.js'
-import { UsageError } from '../../parsing/usage.js'
-import { listOf } from '../../parsing/values.js'
-import { table } from '../../terminal/table.js'
-import { errorLine } from '../../terminal/terminal.js'
-import { type CopiedTopics, copyTopics, topicPattern } from '../init/copy-topics.js'
-import { BatchSource } from './batch-source.js'
-import { readGroups, withinTopics } from './clone-groups.js'
-import { parseRangeOptions, selectRanges } from './clone-ranges.js'
-import { type CopiedPartition, RecordCopy } from './clone-records.js'
-import { SourceRegistry } from './clone-schemas.js'
-import type { CloneCall } from './options.js'
-import { parseSize, sizeText } from './sizes.js'
+} from '../../../embedded/seed/clone/description.ts'
+import type { CommandOutput } from '../../context/command.ts'
+import { UsageError } from '../../parsing/usage.ts'
+import { listOf } from '../../parsing/values.ts'
+import { table } from '../../terminal/table.ts'
+import { errorLine } from '../../terminal/terminal.ts'
+import { type CopiedTopics, copyTopics, topicPattern } from '../init/copy-topics.ts'
+import { BatchSource } from './batch-source.ts'
+import { readGroups, withinTopics } from './clone-groups.ts'
+import { parseRangeOptions, selectRanges } from './clone-ranges.ts'
+import { type CopiedPartition, RecordCopy } from './clone-records.ts'
+import { SourceRegistry } from './clone-schemas.ts'
+import type { CloneCall } from './options.ts'
+import { parseSize, sizeText } from './sizes.ts'
 
 const DEFAULT_MAX_SIZE = '1GB'
 const GITIGNORE = '# This clone has real data. To share it, run git add --force.\n*\n'

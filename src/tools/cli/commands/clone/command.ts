@@ -1,5 +1,5 @@
-import { type CommandForm, withOptions } from '../../context/command.js'
-import { cloneOptions } from './options.js'
+import { type CommandForm, withOptions } from '../../context/command.ts'
+import { cloneOptions } from './options.ts'
 
 export const cloneCommand: CommandForm = withOptions({
   words: 'clone',
@@ -14,5 +14,5 @@ export const cloneCommand: CommandForm = withOptions({
     ],
     ["samsa clone today -b staging --topics orders --from '1h ago'", 'Copy the last hour'],
   ],
-  run: async (call) => (await import('./clone.js')).clone(call),
+  run: async (call) => (await import('./clone.ts')).clone(call),
 })

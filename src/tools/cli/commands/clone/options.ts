@@ -1,6 +1,6 @@
-import type { CommandContext } from '../../context/command.js'
-import type { Options } from '../../parsing/options.js'
-import { registryOption } from '../common/record-options.js'
+import type { CommandContext } from '../../context/command.ts'
+import type { Options } from '../../parsing/options.ts'
+import { registryOption } from '../common/record-options.ts'
 
 export const cloneOptions = {
   topics: {

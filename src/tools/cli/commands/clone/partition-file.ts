@@ -1,4 +1,4 @@
-import { createNamedFile, type FileWriter, OWNER_ONLY } from '../../../../env/disk/host-files.js'
+import { createNamedFile, type FileWriter, OWNER_ONLY } from '../../../../env/disk/host-files.ts'
 import {
   baseOffset,
   batchesOf,
@@ -10,13 +10,13 @@ import {
   maxTimestamp,
   nextOffset,
   recordsCount,
-} from '../../../../protocol/records/index.js'
-import { truncatedBatch } from '../../../../protocol/records/truncated-batch.js'
-import { partitionName } from '../../../../protocol/topic-partition.js'
-import type { OffsetRange } from '../../../cluster-client/consumer/fetched-records.js'
-import type { ClonedPartition } from '../../../embedded/seed/clone/description.js'
-import { type BatchSource, type FetchedBatches, requireCurrentFormat } from './batch-source.js'
-import { UnfinishedTransactions } from './unfinished-transactions.js'
+} from '../../../../protocol/records/index.ts'
+import { truncatedBatch } from '../../../../protocol/records/truncated-batch.ts'
+import { partitionName } from '../../../../protocol/topic-partition.ts'
+import type { OffsetRange } from '../../../cluster-client/consumer/fetched-records.ts'
+import type { ClonedPartition } from '../../../embedded/seed/clone/description.ts'
+import { type BatchSource, type FetchedBatches, requireCurrentFormat } from './batch-source.ts'
+import { UnfinishedTransactions } from './unfinished-transactions.ts'
 
 export interface CopyListener {
   /** Receives each batch with data records. */
@@ -35,13 +35,16 @@ export class PartitionFile {
   #checksum = 0
   #nextOffset: number
   #timestamp = -1
+  readonly range: OffsetRange
+  private readonly directory: string
+  private readonly name: string
+  private readonly listener: CopyListener
 
-  constructor(
-    readonly range: OffsetRange,
-    private readonly directory: string,
-    private readonly name: string,
-    private readonly listener: CopyListener,
-  ) {
+  constructor(range: OffsetRange, directory: string, name: string, listener: CopyListener) {
+    this.range = range
+    this.directory = directory
+    this.name = name
+    this.listener = listener
     this.#nextOffset = range.from
   }
 

@@ -1,4 +1,4 @@
-import { UsageError } from '../../parsing/usage.js'
+import { UsageError } from '../../parsing/usage.ts'
 
 const PREFIXES = ['', 'k', 'M', 'G', 'T']
 

@@ -5,11 +5,11 @@ import {
   producerEpoch,
   producerId,
   recordsCount,
-} from '../../../../protocol/records/batch.js'
+} from '../../../../protocol/records/batch.ts'
 import {
   buildEndTxnMarker,
   ControlRecordType,
-} from '../../../../protocol/records/control-records.js'
+} from '../../../../protocol/records/control-records.ts'
 
 interface Transaction {
   readonly producerEpoch: number

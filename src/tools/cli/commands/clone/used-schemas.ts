@@ -1,7 +1,7 @@
-import { KafkaError } from '../../../../protocol/errors.js'
-import { type RecordSpan, recordsOf } from '../../../../protocol/records/index.js'
-import { schemaUses } from '../../../record-io/schemas/exported-schemas.js'
-import { plainSpanTest, prefixedId } from '../../../schema-registry/decoding/framing.js'
+import { KafkaError } from '../../../../protocol/errors.ts'
+import { type RecordSpan, recordsOf } from '../../../../protocol/records/index.ts'
+import { schemaUses } from '../../../record-io/schemas/exported-schemas.ts'
+import { plainSpanTest, prefixedId } from '../../../schema-registry/decoding/framing.ts'
 
 /** Binary data can resemble any number of schema ids, and each costs a request. */
 const MAX_IDS = 1000

@@ -1,7 +1,7 @@
-import { Admin } from '../../../admin/admin.js'
-import { transactionsOverview } from '../../../diagnostics/diagnosis/evidence/transactions.js'
-import type { CommandContext, CommandOutput } from '../../context/command.js'
-import { UsageError } from '../../parsing/usage.js'
+import { Admin } from '../../../admin/admin.ts'
+import { transactionsOverview } from '../../../diagnostics/diagnosis/evidence/transactions.ts'
+import type { CommandContext, CommandOutput } from '../../context/command.ts'
+import { UsageError } from '../../parsing/usage.ts'
 
 /** Refuses a transaction that a coordinator knows, because a marker in one partition would break its atomicity. */
 export async function abortHangingTransaction(call: CommandContext): Promise<CommandOutput> {

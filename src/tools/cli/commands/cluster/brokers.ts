@@ -1,12 +1,12 @@
-import { addressText } from '../../../../env/net/address-text.js'
-import { systemClock } from '../../../../env/time/clock.js'
-import { type DrainOptions, drainBrokers } from '../../../admin/drain-broker.js'
-import { registeredBrokers } from '../../../admin/registered-brokers.js'
-import { removeBroker, type VoterStatus } from '../../../admin/remove-node.js'
-import { type CommandContext, type CommandForm, withOptions } from '../../context/command.js'
-import type { Value } from '../../parsing/options.js'
-import { UsageError } from '../../parsing/usage.js'
-import { table } from '../../terminal/table.js'
+import { addressText } from '../../../../env/net/address-text.ts'
+import { systemClock } from '../../../../env/time/clock.ts'
+import { type DrainOptions, drainBrokers } from '../../../admin/drain-broker.ts'
+import { registeredBrokers } from '../../../admin/registered-brokers.ts'
+import { removeBroker, type VoterStatus } from '../../../admin/remove-node.ts'
+import { type CommandContext, type CommandForm, withOptions } from '../../context/command.ts'
+import type { Value } from '../../parsing/options.ts'
+import { UsageError } from '../../parsing/usage.ts'
+import { table } from '../../terminal/table.ts'
 
 const ADVICE: Readonly<Record<VoterStatus, readonly string[]>> = {
   gone: [],

@@ -1,11 +1,11 @@
-import { requireNone } from '../../../../protocol/errors.js'
-import { counted } from '../../../../util/format.js'
-import { byName } from '../../../admin/configs.js'
-import { describeCluster } from '../../../cluster-client/describe-cluster.js'
-import { type CommandForm, withOptions } from '../../context/command.js'
-import { cell, table } from '../../terminal/table.js'
-import { CONNECTION_OPTIONS } from '../common/common-options.js'
-import { listBrokers } from './brokers.js'
+import { requireNone } from '../../../../protocol/errors.ts'
+import { counted } from '../../../../util/format.ts'
+import { byName } from '../../../admin/configs.ts'
+import { describeCluster } from '../../../cluster-client/describe-cluster.ts'
+import { type CommandForm, withOptions } from '../../context/command.ts'
+import { cell, table } from '../../terminal/table.ts'
+import { CONNECTION_OPTIONS } from '../common/common-options.ts'
+import { listBrokers } from './brokers.ts'
 
 const COLUMNS = ['TOPIC', 'PARTITIONS', 'REPLICAS', 'OFFLINE', 'UNDER-REPLICATED']
 

@@ -1,14 +1,14 @@
-import { ConfigResourceType } from '../../../../metadata/config/resource.js'
-import { withFailureNote } from '../../../admin/changes.js'
-import { byName, ConfigSource, configSourceName, describeConfigs } from '../../../admin/configs.js'
+import { ConfigResourceType } from '../../../../metadata/config/resource.ts'
+import { withFailureNote } from '../../../admin/changes.ts'
+import { byName, ConfigSource, configSourceName, describeConfigs } from '../../../admin/configs.ts'
 import {
   type CommandContext,
   type CommandForm,
   type CommandOutput,
   withOptions,
-} from '../../context/command.js'
-import { parseKeyValue, UsageError } from '../../parsing/usage.js'
-import { cell, table } from '../../terminal/table.js'
+} from '../../context/command.ts'
+import { parseKeyValue, UsageError } from '../../parsing/usage.ts'
+import { cell, table } from '../../terminal/table.ts'
 
 const KINDS: Readonly<Record<string, ConfigResourceType>> = {
   topic: ConfigResourceType.TOPIC,

@@ -1,6 +1,6 @@
-import type { CommandForm } from '../../context/command.js'
-import { cell, partitionsText, table, timeText } from '../../terminal/table.js'
-import { warnIfIncomplete } from '../common/incomplete-listing.js'
+import type { CommandForm } from '../../context/command.ts'
+import { cell, partitionsText, table, timeText } from '../../terminal/table.ts'
+import { warnIfIncomplete } from '../common/incomplete-listing.ts'
 
 export const transactionCommands: readonly CommandForm[] = [
   {
@@ -36,6 +36,6 @@ export const transactionCommands: readonly CommandForm[] = [
     args: ['TOPIC', 'PARTITION', 'OFFSET'],
     help: 'Abort the hanging transaction that starts at this offset',
     effect: () => 'deletes',
-    run: async (call) => (await import('./abort-transaction.js')).abortHangingTransaction(call),
+    run: async (call) => (await import('./abort-transaction.ts')).abortHangingTransaction(call),
   },
 ]

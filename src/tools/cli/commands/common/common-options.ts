@@ -1,12 +1,12 @@
 // Options and spellings that are the same in every command.
 
-import { shellOption } from '../../../../util/shell-quote.js'
-import type { CommandContext, CommandForm } from '../../context/command.js'
-import { ALIAS_FILE } from '../../discovery/bootstrap.js'
-import { DEFAULT_ADDRESS } from '../../discovery/default-address.js'
-import type { OptionSet, Options, Spellings, ValueName } from '../../parsing/options.js'
-import type { ParsedArguments } from '../../parsing/parser.js'
-import { UsageError } from '../../parsing/usage.js'
+import { shellOption } from '../../../../util/shell-quote.ts'
+import type { CommandContext, CommandForm } from '../../context/command.ts'
+import { ALIAS_FILE } from '../../discovery/bootstrap.ts'
+import { DEFAULT_ADDRESS } from '../../discovery/default-address.ts'
+import type { OptionSet, Options, Spellings, ValueName } from '../../parsing/options.ts'
+import type { ParsedArguments } from '../../parsing/parser.ts'
+import { UsageError } from '../../parsing/usage.ts'
 
 const SHORT_OPTIONS: Readonly<Record<string, string>> = {
   bootstrap: 'b',

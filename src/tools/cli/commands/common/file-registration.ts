@@ -1,20 +1,20 @@
 // Registers a schema file, after the files that it imports.
 
-import { LATEST_VERSION } from '../../../embedded/seed/schema-seed.js'
+import { LATEST_VERSION } from '../../../embedded/seed/schema-seed.ts'
 import type {
   SchemaContent,
   SchemaReference,
   SubjectSchema,
-} from '../../../schema-registry/model.js'
-import { RegistryError, unlessAbsent } from '../../../schema-registry/registry-error.js'
+} from '../../../schema-registry/model.ts'
+import { RegistryError, unlessAbsent } from '../../../schema-registry/registry-error.ts'
 import {
   incompatibleError,
   registerReviewed,
   reviewSubject,
-} from '../../../schema-registry/review.js'
-import { referredSubject } from '../../../schema-registry/state/subject-name.js'
-import type { SchemaStore } from '../../context/schema-store.js'
-import type { SchemaFile } from './schema-file.js'
+} from '../../../schema-registry/review.ts'
+import { referredSubject } from '../../../schema-registry/state/subject-name.ts'
+import type { SchemaStore } from '../../context/schema-store.ts'
+import type { SchemaFile } from './schema-file.ts'
 
 export interface Registered {
   readonly schema: SubjectSchema
@@ -43,12 +43,15 @@ class FileRegistration {
   /** By the keys of the file's imports. */
   readonly imported = new Map<string, SubjectSchema>()
   #isReviewed = false
+  private readonly store: SchemaStore
+  private readonly subject: string
+  private readonly file: SchemaFile
 
-  constructor(
-    private readonly store: SchemaStore,
-    private readonly subject: string,
-    private readonly file: SchemaFile,
-  ) {}
+  constructor(store: SchemaStore, subject: string, file: SchemaFile) {
+    this.store = store
+    this.subject = subject
+    this.file = file
+  }
 
   /** Registers the imports of a schema. @param subject its likely subject, whose references are reused */
   async withVersions(content: SchemaContent, subject: string): Promise<SchemaContent> {

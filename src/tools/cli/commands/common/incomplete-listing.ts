@@ -1,7 +1,7 @@
-import { incompleteText } from '../../../admin/inspect/coordinators.js'
-import type { MissingPart } from '../../../admin/models.js'
-import type { Of } from '../../../http/schema.js'
-import type { CommandContext } from '../../context/command.js'
+import { incompleteText } from '../../../admin/inspect/coordinators.ts'
+import type { MissingPart } from '../../../admin/models.ts'
+import type { Of } from '../../../http/schema.ts'
+import type { CommandContext } from '../../context/command.ts'
 
 /** Scripts rely on the exit code when a request fails. A group with hidden topics is normal for a user with few permissions. */
 function isFailure({ nodeId, groupId, error }: Of<typeof MissingPart>): boolean {

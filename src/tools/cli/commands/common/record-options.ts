@@ -1,7 +1,7 @@
 // The options that the commands for records share.
 
-import type { CommandContext } from '../../context/command.js'
-import type { OptionSyntax, Options } from '../../parsing/parser.js'
+import type { CommandContext } from '../../context/command.ts'
+import type { OptionSyntax, Options } from '../../parsing/parser.ts'
 
 /** Options that select records. */
 export const recordOptions = {

@@ -1,18 +1,18 @@
 // Loads a schema file with its imports, for every command that takes one.
 
-import { absolutePath } from '../../../../env/disk/absolute-path.js'
-import { SchemaFiles } from '../../../embedded/seed/schema-files.js'
-import { LATEST_VERSION, schemaContent } from '../../../embedded/seed/schema-seed.js'
-import { diskStorage } from '../../../embedded/seed/seed-storage.js'
-import { schemaTypeOfFile } from '../../../schema-registry/file-type.js'
-import type { Formats } from '../../../schema-registry/formats.js'
-import type { SchemaContent, SchemaReference, SchemaType } from '../../../schema-registry/model.js'
-import { fetchSource } from '../../../schema-registry/references.js'
-import { RegistryError } from '../../../schema-registry/registry-error.js'
-import type { Registry, ReviewedSchema } from '../../../schema-registry/review.js'
-import { importsOf } from '../../../schema-registry/schema-imports.js'
-import { parseSubject } from '../../../schema-registry/state/subject-name.js'
-import { readSchemaFile } from '../../context/schema-store.js'
+import { absolutePath } from '../../../../env/disk/absolute-path.ts'
+import { SchemaFiles } from '../../../embedded/seed/schema-files.ts'
+import { LATEST_VERSION, schemaContent } from '../../../embedded/seed/schema-seed.ts'
+import { diskStorage } from '../../../embedded/seed/seed-storage.ts'
+import { schemaTypeOfFile } from '../../../schema-registry/file-type.ts'
+import type { Formats } from '../../../schema-registry/formats.ts'
+import type { SchemaContent, SchemaReference, SchemaType } from '../../../schema-registry/model.ts'
+import { fetchSource } from '../../../schema-registry/references.ts'
+import { RegistryError } from '../../../schema-registry/registry-error.ts'
+import type { Registry, ReviewedSchema } from '../../../schema-registry/review.ts'
+import { importsOf } from '../../../schema-registry/schema-imports.ts'
+import { parseSubject } from '../../../schema-registry/state/subject-name.ts'
+import { readSchemaFile } from '../../context/schema-store.ts'
 
 export interface SchemaFile extends ReviewedSchema {
   /** A reference to an imported file has the version `LATEST_VERSION`, and a key of {@link imports}. */

@@ -1,8 +1,8 @@
-import type { BrokerModel, Brokers } from '../../../embedded/control/models.js'
-import type { Of } from '../../../http/schema.js'
-import { type CommandContext, type CommandForm, withOptions } from '../../context/command.js'
-import { path } from '../../context/control-client.js'
-import { table } from '../../terminal/table.js'
+import type { BrokerModel, Brokers } from '../../../embedded/control/models.ts'
+import type { Of } from '../../../http/schema.ts'
+import { type CommandContext, type CommandForm, withOptions } from '../../context/command.ts'
+import { path } from '../../context/control-client.ts'
+import { table } from '../../terminal/table.ts'
 
 /** Help text for each action on a single broker. */
 const BROKER_ACTIONS = {

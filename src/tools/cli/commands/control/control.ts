@@ -4,15 +4,15 @@ import type {
   ResetResult,
   SnapshotModel,
   Snapshots,
-} from '../../../embedded/control/models.js'
-import type { Of } from '../../../http/schema.js'
-import { type CommandForm, withOptions } from '../../context/command.js'
-import { hasControlUrl, path } from '../../context/control-client.js'
-import { findProject } from '../../discovery/project-discovery.js'
-import { UsageError } from '../../parsing/usage.js'
-import { parseDuration } from '../../parsing/values.js'
-import { cell, table, timeText } from '../../terminal/table.js'
-import { seedCommand } from './seed.js'
+} from '../../../embedded/control/models.ts'
+import type { Of } from '../../../http/schema.ts'
+import { type CommandForm, withOptions } from '../../context/command.ts'
+import { hasControlUrl, path } from '../../context/control-client.ts'
+import { findProject } from '../../discovery/project-discovery.ts'
+import { UsageError } from '../../parsing/usage.ts'
+import { parseDuration } from '../../parsing/values.ts'
+import { cell, table, timeText } from '../../terminal/table.ts'
+import { seedCommand } from './seed.ts'
 
 const NO_ADDRESS = 'none'
 

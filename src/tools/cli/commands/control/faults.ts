@@ -4,13 +4,13 @@ import type {
   Faults,
   Rebalanced,
   Redelivered,
-} from '../../../embedded/control/models.js'
-import { parseFault } from '../../../embedded/faults/fault-text.js'
-import type { Of } from '../../../http/schema.js'
-import { type CommandForm, withOptions } from '../../context/command.js'
-import { path } from '../../context/control-client.js'
-import { UsageError } from '../../parsing/usage.js'
-import { cell, table } from '../../terminal/table.js'
+} from '../../../embedded/control/models.ts'
+import { parseFault } from '../../../embedded/faults/fault-text.ts'
+import type { Of } from '../../../http/schema.ts'
+import { type CommandForm, withOptions } from '../../context/command.ts'
+import { path } from '../../context/control-client.ts'
+import { UsageError } from '../../parsing/usage.ts'
+import { cell, table } from '../../terminal/table.ts'
 
 export const faultCommands: readonly CommandForm[] = [
   {

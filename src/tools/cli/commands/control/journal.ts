@@ -1,10 +1,10 @@
-import type { Entries, Entry, Warnings } from '../../../embedded/control/models.js'
-import type { Of } from '../../../http/schema.js'
-import { type CommandContext, type CommandForm, withOptions } from '../../context/command.js'
-import { hasControlUrl } from '../../context/control-client.js'
-import { tableWithNotes, timeText } from '../../terminal/table.js'
-import { escapeControls } from '../../terminal/terminal.js'
-import { showsTable } from '../common/common-options.js'
+import type { Entries, Entry, Warnings } from '../../../embedded/control/models.ts'
+import type { Of } from '../../../http/schema.ts'
+import { type CommandContext, type CommandForm, withOptions } from '../../context/command.ts'
+import { hasControlUrl } from '../../context/control-client.ts'
+import { tableWithNotes, timeText } from '../../terminal/table.ts'
+import { escapeControls } from '../../terminal/terminal.ts'
+import { showsTable } from '../common/common-options.ts'
 
 const DEFAULT_MAX_ENTRIES = 1000
 

@@ -1,4 +1,4 @@
-import { type CommandForm, withOptions } from '../../context/command.js'
+import { type CommandForm, withOptions } from '../../context/command.ts'
 
 export const seedCommand: CommandForm = withOptions({
   words: 'seed',
@@ -10,5 +10,5 @@ export const seedCommand: CommandForm = withOptions({
       help: 'Topic for JSONL and CSV records without one (default: the file name)',
     },
   },
-  run: async (call) => (await import('./send-seeds.js')).sendSeeds(call),
+  run: async (call) => (await import('./send-seeds.ts')).sendSeeds(call),
 })

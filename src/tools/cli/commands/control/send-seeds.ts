@@ -1,9 +1,9 @@
 import { isUtf8 } from 'node:buffer'
 import { buffer } from 'node:stream/consumers'
-import { addToMessage } from '../../../../util/error-message.js'
-import { shellOption } from '../../../../util/shell-quote.js'
-import { LIMITS } from '../../../embedded/control/control-server.js'
-import type { Seeded, SeedUpload } from '../../../embedded/control/models.js'
+import { addToMessage } from '../../../../util/error-message.ts'
+import { shellOption } from '../../../../util/shell-quote.ts'
+import { LIMITS } from '../../../embedded/control/control-server.ts'
+import type { Seeded, SeedUpload } from '../../../embedded/control/models.ts'
 import {
   isSeedFile,
   MAX_MIB,
@@ -12,16 +12,16 @@ import {
   type SeedFormat,
   seedFormatOf,
   topicIn,
-} from '../../../embedded/seed/seed-file.js'
-import { diskStorage, requireFile, type SeedStorage } from '../../../embedded/seed/seed-storage.js'
-import type { Of } from '../../../http/schema.js'
-import { importCommand } from '../../../record-io/write/import-command.js'
-import type { CommandContext, CommandOutput } from '../../context/command.js'
-import { ControlApiError, type ControlClient, path } from '../../context/control-client.js'
-import type { Value } from '../../parsing/options.js'
-import { UsageError } from '../../parsing/usage.js'
-import { cell } from '../../terminal/table.js'
-import { inputBytes, printWarning } from '../../terminal/terminal.js'
+} from '../../../embedded/seed/seed-file.ts'
+import { diskStorage, requireFile, type SeedStorage } from '../../../embedded/seed/seed-storage.ts'
+import type { Of } from '../../../http/schema.ts'
+import { importCommand } from '../../../record-io/write/import-command.ts'
+import type { CommandContext, CommandOutput } from '../../context/command.ts'
+import { ControlApiError, type ControlClient, path } from '../../context/control-client.ts'
+import type { Value } from '../../parsing/options.ts'
+import { UsageError } from '../../parsing/usage.ts'
+import { cell } from '../../terminal/table.ts'
+import { inputBytes, printWarning } from '../../terminal/terminal.ts'
 
 type SeedCall = CommandContext<{ topic: Value }>
 

@@ -1,19 +1,19 @@
-import { counted, formatDuration, listed } from '../../../../util/format.js'
-import { groupBy } from '../../../../util/group-by.js'
+import { counted, formatDuration, listed } from '../../../../util/format.ts'
+import { groupBy } from '../../../../util/group-by.ts'
 import {
   type ActivityLine,
   activityLine,
   type ClientActivity,
   mergeActivity,
-} from '../../../diagnostics/diagnosis/activity/model.js'
-import type { ListedFailure } from '../../../diagnostics/diagnosis/checks/failed-requests.js'
-import type { Diagnosis } from '../../../diagnostics/diagnosis/report/diagnose.js'
-import { type Problem, subjectText } from '../../../diagnostics/diagnosis/report/problems.js'
-import { type Paint, plain } from '../../terminal/paint.js'
-import { tableWithNotes } from '../../terminal/table.js'
-import { escapeControls } from '../../terminal/terminal.js'
-import { padEnd, textWidth } from '../../terminal/text-width.js'
-import type { SelectedDiagnosis } from './selection.js'
+} from '../../../diagnostics/diagnosis/activity/model.ts'
+import type { ListedFailure } from '../../../diagnostics/diagnosis/checks/failed-requests.ts'
+import type { Diagnosis } from '../../../diagnostics/diagnosis/report/diagnose.ts'
+import { type Problem, subjectText } from '../../../diagnostics/diagnosis/report/problems.ts'
+import { type Paint, plain } from '../../terminal/paint.ts'
+import { tableWithNotes } from '../../terminal/table.ts'
+import { escapeControls } from '../../terminal/terminal.ts'
+import { padEnd, textWidth } from '../../terminal/text-width.ts'
+import type { SelectedDiagnosis } from './selection.ts'
 
 /** The default limits of the sections. Problems have none. */
 const MAX_CLIENTS = 10

@@ -1,9 +1,9 @@
-import { addressText } from '../../../../env/net/address-text.js'
-import type { NetworkAddress } from '../../../../env/net/network.js'
-import { systemNetwork } from '../../../../env/net/node-network.js'
-import { shellQuote } from '../../../../util/shell-quote.js'
-import { API_HEADER, CONSOLE_PATH } from '../../../embedded/control/endpoint.js'
-import { findProject } from '../../discovery/project-discovery.js'
+import { addressText } from '../../../../env/net/address-text.ts'
+import type { NetworkAddress } from '../../../../env/net/network.ts'
+import { systemNetwork } from '../../../../env/net/node-network.ts'
+import { shellQuote } from '../../../../util/shell-quote.ts'
+import { API_HEADER, CONSOLE_PATH } from '../../../embedded/control/endpoint.ts'
+import { findProject } from '../../discovery/project-discovery.ts'
 
 const TIMEOUT_MS = 5000
 /** ApiVersions v0 from the client `samsa`. Its correlation id is CRLF CRLF, at which an HTTP server replies. */

@@ -1,16 +1,16 @@
-import { listed } from '../../../../util/format.js'
-import { groupBy } from '../../../../util/group-by.js'
+import { listed } from '../../../../util/format.ts'
+import { groupBy } from '../../../../util/group-by.ts'
 import {
   activityLine,
   type ClientActivity,
   groupsOf,
   type Hint,
   mergeActivity,
-} from '../../../diagnostics/diagnosis/activity/model.js'
-import type { ListedFailure } from '../../../diagnostics/diagnosis/checks/failed-requests.js'
-import type { Diagnosis } from '../../../diagnostics/diagnosis/report/diagnose.js'
-import { MAX_EVIDENCE, type Problem } from '../../../diagnostics/diagnosis/report/problems.js'
-import type { Finding } from '../../../diagnostics/diagnosis/rules/finding.js'
+} from '../../../diagnostics/diagnosis/activity/model.ts'
+import type { ListedFailure } from '../../../diagnostics/diagnosis/checks/failed-requests.ts'
+import type { Diagnosis } from '../../../diagnostics/diagnosis/report/diagnose.ts'
+import { MAX_EVIDENCE, type Problem } from '../../../diagnostics/diagnosis/report/problems.ts'
+import type { Finding } from '../../../diagnostics/diagnosis/rules/finding.ts'
 
 /** The value of `--client`, `--group` or `--topic`. */
 export interface Selector {

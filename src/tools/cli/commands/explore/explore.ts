@@ -1,17 +1,17 @@
-import { shellQuote } from '../../../../util/shell-quote.js'
-import { PROFILE_NAMES } from '../../../embedded/options/profiles.js'
-import type { Exploration, ExploreOptions } from '../../../explore/exploration.js'
+import { shellQuote } from '../../../../util/shell-quote.ts'
+import { PROFILE_NAMES } from '../../../embedded/options/profiles.ts'
+import type { Exploration, ExploreOptions } from '../../../explore/exploration.ts'
 import {
   type CommandContext,
   type CommandForm,
   type CommandOutput,
   withOptions,
-} from '../../context/command.js'
-import { parseChoice, parsePort, parseSetting } from '../../parsing/option-values.js'
-import type { Options, ValueName } from '../../parsing/options.js'
-import { UsageError } from '../../parsing/usage.js'
-import { parseDuration } from '../../parsing/values.js'
-import { escapeControls, printStderr } from '../../terminal/terminal.js'
+} from '../../context/command.ts'
+import { parseChoice, parsePort, parseSetting } from '../../parsing/option-values.ts'
+import type { Options, ValueName } from '../../parsing/options.ts'
+import { UsageError } from '../../parsing/usage.ts'
+import { parseDuration } from '../../parsing/values.ts'
+import { escapeControls, printStderr } from '../../terminal/terminal.ts'
 
 const EXIT_CODES = { passed: 0, failed: 1, broken: 2, inconclusive: 3 } as const
 
@@ -79,7 +79,7 @@ async function run(call: ExploreCall): Promise<CommandOutput> {
     const message = () => `--${name} ${text}: expected a duration such as 90s or 5m`
     return text === undefined ? undefined : parseDuration(text, message)
   }
-  const { progressLine, reportLines } = await import('../../../explore/verdict/report.js')
+  const { progressLine, reportLines } = await import('../../../explore/verdict/report.ts')
   const stop = new AbortController()
   call.onStopSignal((exitCode) => stop.abort(exitCode))
   const result = await explore({
@@ -116,8 +116,8 @@ async function run(call: ExploreCall): Promise<CommandOutput> {
 
 /** Exit code 1 means a finding, so every error, such as an invalid seed, is a usage error. */
 async function explore(settings: ExploreOptions): Promise<Exploration> {
-  const { loadConsole } = await import('../../../console/load-console.js')
-  const { runExploration } = await import('../../../explore/explorer.js')
+  const { loadConsole } = await import('../../../console/load-console.ts')
+  const { runExploration } = await import('../../../explore/explorer.ts')
   try {
     return await runExploration(settings, loadConsole)
   } catch (error) {
@@ -126,7 +126,7 @@ async function explore(settings: ExploreOptions): Promise<Exploration> {
 }
 
 async function replayCommandOf({ args, value, values }: ExploreCall, id: string): Promise<string> {
-  const { shellLine } = await import('../../../../env/process/process-tree.js')
+  const { shellLine } = await import('../../../../env/process/process-tree.ts')
   const names = ['seed', 'run', 'port', 'set', 'profile', 'timeout'] as const
   const repeated = names.flatMap((name) =>
     (name === 'set' ? values(name) : [value(name) ?? []].flat()).flatMap((text) => [

@@ -3,11 +3,11 @@ import {
   groupByTopic,
   partitionName,
   type TopicPartition,
-} from '../../../../protocol/topic-partition.js'
-import { counted, listed } from '../../../../util/format.js'
-import { parsePartitions } from '../../../../util/input-values.js'
-import { mapInBatches } from '../../../../util/map-in-batches.js'
-import type { CommittedOffset, CommittedOffsets, Group } from '../../../admin/models.js'
+} from '../../../../protocol/topic-partition.ts'
+import { counted, listed } from '../../../../util/format.ts'
+import { parsePartitions } from '../../../../util/input-values.ts'
+import { mapInBatches } from '../../../../util/map-in-batches.ts'
+import type { CommittedOffset, CommittedOffsets, Group } from '../../../admin/models.ts'
 import {
   boundsOf,
   clampWarning,
@@ -16,25 +16,25 @@ import {
   requireCertain,
   resolvePosition,
   searchWarning,
-} from '../../../admin/position.js'
-import type { GroupDescription } from '../../../admin/views.js'
-import { unknownPartitionError } from '../../../cluster-client/cluster-client.js'
-import { partitionsIn, requireKnown } from '../../../cluster-client/metadata.js'
-import type { Of } from '../../../http/schema.js'
+} from '../../../admin/position.ts'
+import type { GroupDescription } from '../../../admin/views.ts'
+import { unknownPartitionError } from '../../../cluster-client/cluster-client.ts'
+import { partitionsIn, requireKnown } from '../../../cluster-client/metadata.ts'
+import type { Of } from '../../../http/schema.ts'
 import {
   type CommandContext,
   type CommandForm,
   type CommandOutput,
   withOptions,
-} from '../../context/command.js'
-import { path } from '../../context/control-client.js'
-import type { Flag, Value } from '../../parsing/options.js'
-import { isUnsignedInteger, parseKeyValue, parseUsage, UsageError } from '../../parsing/usage.js'
-import { listOf, parseDuration, parsePosition, refuseTimestamp } from '../../parsing/values.js'
-import { cell, partitionsText, table, tableWithNotes, timeText } from '../../terminal/table.js'
-import { refuseRepeated } from '../common/common-options.js'
-import { warnIfIncomplete } from '../common/incomplete-listing.js'
-import { type GivenOffsets, outsideOffsetWarnings } from './outside-offsets.js'
+} from '../../context/command.ts'
+import { path } from '../../context/control-client.ts'
+import type { Flag, Value } from '../../parsing/options.ts'
+import { isUnsignedInteger, parseKeyValue, parseUsage, UsageError } from '../../parsing/usage.ts'
+import { listOf, parseDuration, parsePosition, refuseTimestamp } from '../../parsing/values.ts'
+import { cell, partitionsText, table, tableWithNotes, timeText } from '../../terminal/table.ts'
+import { refuseRepeated } from '../common/common-options.ts'
+import { warnIfIncomplete } from '../common/incomplete-listing.ts'
+import { type GivenOffsets, outsideOffsetWarnings } from './outside-offsets.ts'
 
 const MAX_LISTED = 3
 
@@ -218,7 +218,7 @@ async function describeGroup(
   if (report === undefined) return { json: { ...group, lag: null }, lines }
   const { lag, offsets, uncommitted } = report
   const [head, ...members] = lines
-  const { explainLag } = await import('./lag-answers.js')
+  const { explainLag } = await import('./lag-answers.ts')
   const explained = await explainLag(call, group, report, watchMs)
   return {
     json: { ...group, lag, offsets, uncommitted, ...explained.json },

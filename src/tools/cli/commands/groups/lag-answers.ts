@@ -1,12 +1,12 @@
-import { formatDuration } from '../../../../util/format.js'
-import type { LagAnalysis } from '../../../admin/inspect/lag-analysis.js'
-import { lagAnswers } from '../../../admin/inspect/lag-text.js'
-import { watchLag } from '../../../admin/inspect/lag-watch.js'
-import type { CommittedOffsets } from '../../../admin/models.js'
-import type { GroupDescription } from '../../../admin/views.js'
-import type { Of } from '../../../http/schema.js'
-import type { CommandContext } from '../../context/command.js'
-import { escapeControls } from '../../terminal/terminal.js'
+import { formatDuration } from '../../../../util/format.ts'
+import type { LagAnalysis } from '../../../admin/inspect/lag-analysis.ts'
+import { lagAnswers } from '../../../admin/inspect/lag-text.ts'
+import { watchLag } from '../../../admin/inspect/lag-watch.ts'
+import type { CommittedOffsets } from '../../../admin/models.ts'
+import type { GroupDescription } from '../../../admin/views.ts'
+import type { Of } from '../../../http/schema.ts'
+import type { CommandContext } from '../../context/command.ts'
+import { escapeControls } from '../../terminal/terminal.ts'
 
 const MAX_ADVISED_MS = 240_000
 

@@ -1,5 +1,5 @@
-import { partitionName } from '../../../../protocol/topic-partition.js'
-import type { KafkaOperations } from '../../context/kafka-operations.js'
+import { partitionName } from '../../../../protocol/topic-partition.ts'
+import type { KafkaOperations } from '../../context/kafka-operations.ts'
 
 /** Offsets by topic and partition. A plain number applies to all partitions. */
 export type GivenOffsets = Readonly<Record<string, number | Readonly<Record<string, number>>>>

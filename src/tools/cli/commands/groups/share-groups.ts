@@ -1,11 +1,11 @@
-import { DEFAULT_MAX_RECORDS } from '../../../admin/models.js'
-import type { Expired, ShareRecords } from '../../../embedded/control/models.js'
-import type { Of } from '../../../http/schema.js'
-import { type CommandContext, type CommandForm, withOptions } from '../../context/command.js'
-import { path } from '../../context/control-client.js'
-import type { Options } from '../../parsing/parser.js'
-import { cell, table } from '../../terminal/table.js'
-import { showsTable } from '../common/common-options.js'
+import { DEFAULT_MAX_RECORDS } from '../../../admin/models.ts'
+import type { Expired, ShareRecords } from '../../../embedded/control/models.ts'
+import type { Of } from '../../../http/schema.ts'
+import { type CommandContext, type CommandForm, withOptions } from '../../context/command.ts'
+import { path } from '../../context/control-client.ts'
+import type { Options } from '../../parsing/parser.ts'
+import { cell, table } from '../../terminal/table.ts'
+import { showsTable } from '../common/common-options.ts'
 
 const partitionOptions = {
   topic: { value: 'TOPIC', help: 'Select only this topic' },

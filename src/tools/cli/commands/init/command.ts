@@ -1,5 +1,5 @@
-import { type CommandForm, withOptions } from '../../context/command.js'
-import { initOptions } from './options.js'
+import { type CommandForm, withOptions } from '../../context/command.ts'
+import { initOptions } from './options.ts'
 
 export const initCommand: CommandForm = withOptions({
   words: 'init',
@@ -11,5 +11,5 @@ export const initCommand: CommandForm = withOptions({
       'Copy some topics and their schemas',
     ],
   ],
-  run: async (call) => (await import('./init.js')).init(call),
+  run: async (call) => (await import('./init.ts')).init(call),
 })

@@ -1,19 +1,19 @@
 // Converts copied subjects to the seed and the schema files of a project.
 
-import { listed } from '../../../../util/format.js'
-import { indentJson } from '../../../../util/json.js'
+import { listed } from '../../../../util/format.ts'
+import { indentJson } from '../../../../util/json.ts'
 import {
   LATEST_VERSION,
   type SchemaSeed,
   type SubjectSeed,
-} from '../../../embedded/seed/schema-seed.js'
-import { versionKey } from '../../../record-io/schemas/exported-schemas.js'
-import type { CopiedSubject, CopiedVersion } from '../../../record-io/schemas/schema-copy.js'
-import type { SubjectSource } from '../../../record-io/schemas/subject-history.js'
-import type { SchemaType } from '../../../schema-registry/model.js'
-import { referredSubject } from '../../../schema-registry/state/subject-name.js'
-import { copySubjects, subjectsOfTopics } from './copy-subjects.js'
-import { unusedName } from './file-names.js'
+} from '../../../embedded/seed/schema-seed.ts'
+import { versionKey } from '../../../record-io/schemas/exported-schemas.ts'
+import type { CopiedSubject, CopiedVersion } from '../../../record-io/schemas/schema-copy.ts'
+import type { SubjectSource } from '../../../record-io/schemas/subject-history.ts'
+import type { SchemaType } from '../../../schema-registry/model.ts'
+import { referredSubject } from '../../../schema-registry/state/subject-name.ts'
+import { copySubjects, subjectsOfTopics } from './copy-subjects.ts'
+import { unusedName } from './file-names.ts'
 
 const EXTENSIONS: Readonly<Record<SchemaType, string>> = {
   AVRO: 'avsc',

@@ -1,19 +1,19 @@
 // Selects and reads the subjects that `samsa init --from` and `samsa clone` copy.
 
-import { silentLogger } from '../../../../env/logger.js'
-import { systemClocks } from '../../../../env/time/clock.js'
-import { listed } from '../../../../util/format.js'
-import { mapInBatches } from '../../../../util/map-in-batches.js'
+import { silentLogger } from '../../../../env/logger.ts'
+import { systemClocks } from '../../../../env/time/clock.ts'
+import { listed } from '../../../../util/format.ts'
+import { mapInBatches } from '../../../../util/map-in-batches.ts'
 import {
   type CopiedSubject,
   inReferenceOrder,
   registerWithId,
-} from '../../../record-io/schemas/schema-copy.js'
-import { readSubjects, type SubjectSource } from '../../../record-io/schemas/subject-history.js'
-import { SchemaRegistry } from '../../../schema-registry/registry.js'
-import { RegistryError } from '../../../schema-registry/registry-error.js'
-import { parseSubject, referredSubject } from '../../../schema-registry/state/subject-name.js'
-import { startTrial } from '../../start/trial-start.js'
+} from '../../../record-io/schemas/schema-copy.ts'
+import { readSubjects, type SubjectSource } from '../../../record-io/schemas/subject-history.ts'
+import { SchemaRegistry } from '../../../schema-registry/registry.ts'
+import { RegistryError } from '../../../schema-registry/registry-error.ts'
+import { parseSubject, referredSubject } from '../../../schema-registry/state/subject-name.ts'
+import { startTrial } from '../../start/trial-start.ts'
 
 /** The end of a subject's name with TopicNameStrategy, or TopicRecordNameStrategy and a namespace. */
 const SUBJECT_SUFFIX = /-(key|value|\w+(\.\w+)+)$/

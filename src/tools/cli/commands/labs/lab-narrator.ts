@@ -1,10 +1,10 @@
-import type { Bar, Dump, Finding, Row } from '../../../labs/finding.js'
-import { diagramPage, type Lab, type Prediction } from '../../../labs/lab.js'
-import type { Override } from '../../../labs/overrides.js'
-import type { Narrator } from '../../../labs/run-lab.js'
-import type { Paint } from '../../terminal/paint.js'
-import { table } from '../../terminal/table.js'
-import { wrapText } from '../../terminal/terminal.js'
+import type { Bar, Dump, Finding, Row } from '../../../labs/finding.ts'
+import { diagramPage, type Lab, type Prediction } from '../../../labs/lab.ts'
+import type { Override } from '../../../labs/overrides.ts'
+import type { Narrator } from '../../../labs/run-lab.ts'
+import type { Paint } from '../../terminal/paint.ts'
+import { table } from '../../terminal/table.ts'
+import { wrapText } from '../../terminal/terminal.ts'
 
 export interface NarratorOptions {
   readonly print: (line: string) => void

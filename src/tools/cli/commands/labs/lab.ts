@@ -1,16 +1,16 @@
-import { type Chapter, type Lab, resolveSettings, type Settings } from '../../../labs/lab.js'
+import { type Chapter, type Lab, resolveSettings, type Settings } from '../../../labs/lab.ts'
 import {
   type CommandContext,
   type CommandForm,
   type CommandOutput,
   withOptions,
-} from '../../context/command.js'
-import type { Flag, Value } from '../../parsing/options.js'
-import { suggestion, UsageError } from '../../parsing/usage.js'
-import { inputLines } from '../../terminal/input-lines.js'
-import { paintFor } from '../../terminal/paint.js'
-import { table } from '../../terminal/table.js'
-import { isStdinTerminal, isStdoutTerminal } from '../../terminal/terminal.js'
+} from '../../context/command.ts'
+import type { Flag, Value } from '../../parsing/options.ts'
+import { suggestion, UsageError } from '../../parsing/usage.ts'
+import { inputLines } from '../../terminal/input-lines.ts'
+import { paintFor } from '../../terminal/paint.ts'
+import { table } from '../../terminal/table.ts'
+import { isStdinTerminal, isStdoutTerminal } from '../../terminal/terminal.ts'
 
 export const labCommands: readonly CommandForm[] = [
   withOptions({
@@ -24,7 +24,7 @@ export const labCommands: readonly CommandForm[] = [
     run: async (call) => {
       const [name] = call.args
       // Loaded on demand, because other commands do not need them.
-      const { course } = await import('../../../labs/terminal/index.js')
+      const { course } = await import('../../../labs/terminal/index.ts')
       if (name === undefined && call.isGiven('set'))
         throw new UsageError('--set requires a lab name')
       if (name === undefined) return list(course)
@@ -73,14 +73,14 @@ async function run(
 ): Promise<CommandOutput> {
   const { has, print, environment } = call
   const settings = parseSettings(lab, call.values('set'))
-  const { runLab } = await import('../../../labs/run-lab.js')
+  const { runLab } = await import('../../../labs/run-lab.ts')
   if (has('json')) {
-    const { Reporter } = await import('../../../labs/report.js')
+    const { Reporter } = await import('../../../labs/report.ts')
     const reporter = new Reporter()
     await runLab(lab, reporter, settings)
     return { json: reporter.report, lines: [] }
   }
-  const { terminalNarrator } = await import('./lab-narrator.js')
+  const { terminalNarrator } = await import('./lab-narrator.ts')
   const isInteractive = isStdinTerminal() && isStdoutTerminal() && !has('no-wait')
   const paint = paintFor(isStdoutTerminal(), environment)
   await runLab(

@@ -1,5 +1,5 @@
-import { type CommandForm, withOptions } from '../../context/command.js'
-import { UsageError } from '../../parsing/usage.js'
+import { type CommandForm, withOptions } from '../../context/command.ts'
+import { UsageError } from '../../parsing/usage.ts'
 
 const MAX_PORT = 65_535
 
@@ -17,7 +17,7 @@ export const playgroundCommands: readonly CommandForm[] = [
       if (directory !== undefined && port !== undefined) {
         throw new UsageError('--port cannot be used with --output')
       }
-      const { serveSite, writeSite } = await import('./playground-site.js')
+      const { serveSite, writeSite } = await import('./playground-site.ts')
       if (directory === undefined) return serveSite(port ?? 0, call)
       const url = await writeSite(directory)
       return { json: { url }, lines: [url] }

@@ -1,25 +1,25 @@
-import { currentDirectory } from '../../../../env/disk/absolute-path.js'
-import { NodeDisk } from '../../../../env/disk/node-disk.js'
-import { pause, systemClock } from '../../../../env/time/clock.js'
-import { withAdvice } from '../../../../util/error-message.js'
+import { currentDirectory } from '../../../../env/disk/absolute-path.ts'
+import { NodeDisk } from '../../../../env/disk/node-disk.ts'
+import { pause, systemClock } from '../../../../env/time/clock.ts'
+import { withAdvice } from '../../../../util/error-message.ts'
 import {
   type CommandContext,
   type CommandForm,
   type CommandOutput,
   withOptions,
-} from '../../context/command.js'
+} from '../../context/command.ts'
 import {
   type BrokerRecord,
   dataDirectoriesOf,
   localAddressOf,
-} from '../../discovery/broker-record.js'
+} from '../../discovery/broker-record.ts'
 import {
   findProjectBroker,
   listBrokers,
   runningBrokers,
   waitForStartingBrokers,
-} from '../../discovery/local-brokers.js'
-import { belongsTo, otherOwnerOf, ownerOf } from '../../discovery/ownership.js'
+} from '../../discovery/local-brokers.ts'
+import { belongsTo, otherOwnerOf, ownerOf } from '../../discovery/ownership.ts'
 import {
   currentProject,
   describeIgnoredFiles,
@@ -27,12 +27,12 @@ import {
   type LocalProject,
   possibleDataDirectories,
   projectPort,
-} from '../../discovery/project-discovery.js'
-import { withProjectLock } from '../../discovery/project-lock.js'
-import type { Environment } from '../../parsing/environment.js'
-import { UsageError } from '../../parsing/usage.js'
-import { cell, table, timeText } from '../../terminal/table.js'
-import { requireNoUnknownBroker } from './unknown-broker.js'
+} from '../../discovery/project-discovery.ts'
+import { withProjectLock } from '../../discovery/project-lock.ts'
+import type { Environment } from '../../parsing/environment.ts'
+import { UsageError } from '../../parsing/usage.ts'
+import { cell, table, timeText } from '../../terminal/table.ts'
+import { requireNoUnknownBroker } from './unknown-broker.ts'
 
 const FOLLOW_POLL_MS = 200
 const READ_BYTES = 64 * 1024
@@ -55,7 +55,7 @@ export const backgroundCommands: readonly CommandForm[] = [
       '-p, --port, --set, --seed, --brokers, --schema-registry, --docker-port, --profile, --data-dir':
         'samsa up reads its options from samsa.config.yaml and samsa.config.override.yaml',
     },
-    run: (call) => inTurn(call, async (project) => (await import('./up/up.js')).up(call, project)),
+    run: (call) => inTurn(call, async (project) => (await import('./up/up.ts')).up(call, project)),
   }),
   {
     words: 'down',
@@ -138,7 +138,7 @@ async function stop(call: CommandContext): Promise<CommandOutput> {
 
 async function status({ environment, notify }: CommandContext): Promise<CommandOutput> {
   const { changedFiles, describeChanges, describeExposure } = await import(
-    '../../discovery/project-changes.js'
+    '../../discovery/project-changes.ts'
   )
   for (const sentence of describeIgnoredFiles()) notify(`warning: ${sentence}`)
   const here = findProject()
@@ -256,11 +256,13 @@ async function selectBroker({ args: [port], environment }: CommandContext): Prom
 class LogReader {
   #position = 0
   #partial = ''
+  private readonly path: string
+  private readonly print: (line: string) => void
 
-  constructor(
-    private readonly path: string,
-    private readonly print: (line: string) => void,
-  ) {}
+  constructor(path: string, print: (line: string) => void) {
+    this.path = path
+    this.print = print
+  }
 
   read(): void {
     const disk = new NodeDisk()

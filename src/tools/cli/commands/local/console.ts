@@ -1,12 +1,12 @@
-import { openInBrowser } from '../../../../env/process/child-processes.js'
-import { CONSOLE_PATH } from '../../../embedded/control/endpoint.js'
-import { type CommandContext, type CommandForm, withOptions } from '../../context/command.js'
-import { controlUrl, hasControlUrl } from '../../context/control-client.js'
-import type { BrokerState } from '../../discovery/broker-record.js'
-import { DEFAULT_ADDRESS } from '../../discovery/default-address.js'
-import { findBrokerByConsole, findProjectBroker } from '../../discovery/local-brokers.js'
-import { currentProject, findProject } from '../../discovery/project-discovery.js'
-import { UsageError } from '../../parsing/usage.js'
+import { openInBrowser } from '../../../../env/process/child-processes.ts'
+import { CONSOLE_PATH } from '../../../embedded/control/endpoint.ts'
+import { type CommandContext, type CommandForm, withOptions } from '../../context/command.ts'
+import { controlUrl, hasControlUrl } from '../../context/control-client.ts'
+import type { BrokerState } from '../../discovery/broker-record.ts'
+import { DEFAULT_ADDRESS } from '../../discovery/default-address.ts'
+import { findBrokerByConsole, findProjectBroker } from '../../discovery/local-brokers.ts'
+import { currentProject, findProject } from '../../discovery/project-discovery.ts'
+import { UsageError } from '../../parsing/usage.ts'
 
 type ControlOptions = Readonly<Record<string, string | undefined>>
 

@@ -1,15 +1,15 @@
-import { NodeDisk } from '../../../../env/disk/node-disk.js'
-import { randomUuid, systemRandom } from '../../../../env/random.js'
-import { systemClock } from '../../../../env/time/clock.js'
-import { shellOption } from '../../../../util/shell-quote.js'
+import { NodeDisk } from '../../../../env/disk/node-disk.ts'
+import { randomUuid, systemRandom } from '../../../../env/random.ts'
+import { systemClock } from '../../../../env/time/clock.ts'
+import { shellOption } from '../../../../util/shell-quote.ts'
 import {
   type CommandContext,
   type CommandForm,
   type CommandOutput,
   withOptions,
-} from '../../context/command.js'
-import type { Options } from '../../parsing/parser.js'
-import { UsageError } from '../../parsing/usage.js'
+} from '../../context/command.ts'
+import type { Options } from '../../parsing/parser.ts'
+import { UsageError } from '../../parsing/usage.ts'
 
 const OPTIONS = {
   config: {
@@ -92,10 +92,10 @@ export const formatCommands: readonly CommandForm[] = [
 async function format(call: CommandContext<typeof OPTIONS>): Promise<CommandOutput> {
   const { has, isGiven, value, values, environment } = call
   // Loaded on demand, because other commands do not need them.
-  const { nodeStorage } = await import('../../storage/node-storage.js')
-  const { formatStorage } = await import('../../storage/format.js')
-  const { storedClusterId } = await import('../../storage/log-directories.js')
-  const { isUnused, protectDirectory } = await import('../../../embedded/seed/data-protection.js')
+  const { nodeStorage } = await import('../../storage/node-storage.ts')
+  const { formatStorage } = await import('../../storage/format.ts')
+  const { storedClusterId } = await import('../../storage/log-directories.ts')
+  const { isUnused, protectDirectory } = await import('../../../embedded/seed/data-protection.ts')
   const modes = QUORUM_MODES.filter(isGiven)
   if (modes.length > 1) throw new UsageError(`--${modes[0]} cannot be used with --${modes[1]}`)
   const node = [

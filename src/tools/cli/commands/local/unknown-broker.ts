@@ -1,12 +1,12 @@
 import { resolve } from 'node:path'
-import { DiskError } from '../../../../env/disk/disk.js'
-import { NodeDisk } from '../../../../env/disk/node-disk.js'
-import { withAdvice } from '../../../../util/error-message.js'
-import { dataDirectoriesOf } from '../../discovery/broker-record.js'
-import { findLockedDirectory } from '../../discovery/data-directory.js'
-import { runningBrokers } from '../../discovery/local-brokers.js'
-import { ownerOf } from '../../discovery/ownership.js'
-import type { Environment } from '../../parsing/environment.js'
+import { DiskError } from '../../../../env/disk/disk.ts'
+import { NodeDisk } from '../../../../env/disk/node-disk.ts'
+import { withAdvice } from '../../../../util/error-message.ts'
+import { dataDirectoriesOf } from '../../discovery/broker-record.ts'
+import { findLockedDirectory } from '../../discovery/data-directory.ts'
+import { runningBrokers } from '../../discovery/local-brokers.ts'
+import { ownerOf } from '../../discovery/ownership.ts'
+import type { Environment } from '../../parsing/environment.ts'
 
 /**
  * Call this if a project has no running broker.

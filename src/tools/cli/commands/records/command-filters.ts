@@ -1,7 +1,7 @@
 // Compiles the options that select records by their content.
 
-import { type ByteCondition, byteConditionsOf } from '../../../record-io/display/byte-filter.js'
-import { type FieldRejection, fieldRejection } from '../../../record-io/display/field-rejection.js'
+import { type ByteCondition, byteConditionsOf } from '../../../record-io/display/byte-filter.ts'
+import { type FieldRejection, fieldRejection } from '../../../record-io/display/field-rejection.ts'
 import {
   allOf,
   type Condition,
@@ -10,10 +10,10 @@ import {
   recordFilter,
   TypeMismatches,
   textFinder,
-} from '../../../record-io/display/record-filter.js'
-import { TEXT_FORMS, type TextForm } from '../../../record-io/display/record-texts.js'
-import { UsageError, withUsageErrors } from '../../parsing/usage.js'
-import type { FilterOption, ReadCall } from './options.js'
+} from '../../../record-io/display/record-filter.ts'
+import { TEXT_FORMS, type TextForm } from '../../../record-io/display/record-texts.ts'
+import { UsageError, withUsageErrors } from '../../parsing/usage.ts'
+import type { FilterOption, ReadCall } from './options.ts'
 
 /** The forms of a whole key. One of its several fields would also match other keys. */
 const KEY_FORMS = TEXT_FORMS.filter((form) => form !== 'part')

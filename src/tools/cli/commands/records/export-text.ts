@@ -13,8 +13,11 @@ export class ExportText {
   #isFinished = false
   /** Remains set after a failed write. */
   #isWriting = false
+  private readonly output: (bytes: Buffer) => Promise<void>
 
-  constructor(private readonly output: (bytes: Buffer) => Promise<void>) {}
+  constructor(output: (bytes: Buffer) => Promise<void>) {
+    this.output = output
+  }
 
   get completeCount(): number {
     return this.count - Number(this.#isRecordOpen)

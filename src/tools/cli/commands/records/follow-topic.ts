@@ -1,14 +1,14 @@
-import { partitionName } from '../../../../protocol/topic-partition.js'
-import { TruncationError } from '../../../cluster-client/consumer/partition-scan.js'
+import { partitionName } from '../../../../protocol/topic-partition.ts'
+import { TruncationError } from '../../../cluster-client/consumer/partition-scan.ts'
 import {
   type ConsumerSettings,
   TopicConsumer,
-} from '../../../cluster-client/consumer/topic-consumer.js'
-import { EARLIEST } from '../../../cluster-client/list-offsets.js'
-import { TopicGoneError } from '../../../cluster-client/metadata.js'
-import type { LimitedOutput } from './limited-output.js'
-import type { OnRangeError } from './merged-read.js'
-import type { OpenTopics } from './topic-set.js'
+} from '../../../cluster-client/consumer/topic-consumer.ts'
+import { EARLIEST } from '../../../cluster-client/list-offsets.ts'
+import { TopicGoneError } from '../../../cluster-client/metadata.ts'
+import type { LimitedOutput } from './limited-output.ts'
+import type { OnRangeError } from './merged-read.ts'
+import type { OpenTopics } from './topic-set.ts'
 
 const METADATA_MAX_AGE_MS = 1000
 

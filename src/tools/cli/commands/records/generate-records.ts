@@ -1,4 +1,4 @@
-import { systemClock } from '../../../../env/time/clock.js'
+import { systemClock } from '../../../../env/time/clock.ts'
 import {
   compileGenerator,
   type GeneratorOptions,
@@ -7,35 +7,35 @@ import {
   MAX_RANDOM_SEED,
   type RecordGenerator,
   type TemplateOptions,
-} from '../../../record-io/generate/generator.js'
-import type { RecordSource } from '../../../record-io/read/record-source.js'
-import { checkRowOptions, flagOf, type RowOptions } from '../../../record-io/read/row-options.js'
-import { generatedAtRate } from '../../../record-io/replay/generated-at-rate.js'
-import type { Timing } from '../../../record-io/replay/pacer.js'
-import { withSerializedKeys } from '../../../record-io/schemas/serialized-keys.js'
-import { serializedSource } from '../../../record-io/schemas/serialized-source.js'
-import { unframedSource } from '../../../record-io/schemas/unframed-source.js'
-import { previewDecoder, previewOf } from '../../../record-io/write/import-preview.js'
-import { type ImportTopic, RecordImport } from '../../../record-io/write/record-import.js'
-import type { CommandOutput } from '../../context/command.js'
-import { openSchemaStore, type SchemaStore } from '../../context/schema-store.js'
-import { UsageError, withUsageErrors } from '../../parsing/usage.js'
-import { Progress } from '../../terminal/progress.js'
-import { cell } from '../../terminal/table.js'
-import { errorLine } from '../../terminal/terminal.js'
+} from '../../../record-io/generate/generator.ts'
+import type { RecordSource } from '../../../record-io/read/record-source.ts'
+import { checkRowOptions, flagOf, type RowOptions } from '../../../record-io/read/row-options.ts'
+import { generatedAtRate } from '../../../record-io/replay/generated-at-rate.ts'
+import type { Timing } from '../../../record-io/replay/pacer.ts'
+import { withSerializedKeys } from '../../../record-io/schemas/serialized-keys.ts'
+import { serializedSource } from '../../../record-io/schemas/serialized-source.ts'
+import { unframedSource } from '../../../record-io/schemas/unframed-source.ts'
+import { previewDecoder, previewOf } from '../../../record-io/write/import-preview.ts'
+import { type ImportTopic, RecordImport } from '../../../record-io/write/record-import.ts'
+import type { CommandOutput } from '../../context/command.ts'
+import { openSchemaStore, type SchemaStore } from '../../context/schema-store.ts'
+import { UsageError, withUsageErrors } from '../../parsing/usage.ts'
+import { Progress } from '../../terminal/progress.ts'
+import { cell } from '../../terminal/table.ts'
+import { errorLine } from '../../terminal/terminal.ts'
 import {
   checkSchemaOptions,
   type Serializer,
   type ValueSchema,
   valueSchemaOf,
-} from './generator-input.js'
-import type { GenerateCall } from './options.js'
-import { previewTable } from './preview-table.js'
-import { positiveNumber } from './replay-options.js'
-import { checkSubjectOptions, namesSchema, subjectSerializer } from './subject-serializer.js'
-import { checkForTopic, createTopic, type PlannedTopic, planTopic } from './target-topic.js'
-import { readTemplate } from './template-input.js'
-import { writeInput } from './write-input.js'
+} from './generator-input.ts'
+import type { GenerateCall } from './options.ts'
+import { previewTable } from './preview-table.ts'
+import { positiveNumber } from './replay-options.ts'
+import { checkSubjectOptions, namesSchema, subjectSerializer } from './subject-serializer.ts'
+import { checkForTopic, createTopic, type PlannedTopic, planTopic } from './target-topic.ts'
+import { readTemplate } from './template-input.ts'
+import { writeInput } from './write-input.ts'
 
 const DEFAULT_COUNT = 10
 /** The number of records that are checked before the first is written. */

@@ -3,18 +3,18 @@
 import {
   SchemaSerializer,
   type WriterSchema,
-} from '../../../record-io/schemas/schema-serializer.js'
-import { requireNoWriteRule } from '../../../schema-registry/contracts.js'
-import { UNREGISTERED_ID } from '../../../schema-registry/decoding/framing.js'
-import type { SchemaType } from '../../../schema-registry/model.js'
-import { unlessAbsent } from '../../../schema-registry/registry-error.js'
-import type { SchemaStore } from '../../context/schema-store.js'
-import { UsageError } from '../../parsing/usage.js'
-import { registerFile } from '../common/file-registration.js'
-import { loadSchemaFile } from '../common/schema-file.js'
-import type { GenerateCall } from './options.js'
-import { namesSchema, serializerOf, subjectOf } from './subject-serializer.js'
-import { templateArgument } from './template-input.js'
+} from '../../../record-io/schemas/schema-serializer.ts'
+import { requireNoWriteRule } from '../../../schema-registry/contracts.ts'
+import { UNREGISTERED_ID } from '../../../schema-registry/decoding/framing.ts'
+import type { SchemaType } from '../../../schema-registry/model.ts'
+import { unlessAbsent } from '../../../schema-registry/registry-error.ts'
+import type { SchemaStore } from '../../context/schema-store.ts'
+import { UsageError } from '../../parsing/usage.ts'
+import { registerFile } from '../common/file-registration.ts'
+import { loadSchemaFile } from '../common/schema-file.ts'
+import type { GenerateCall } from './options.ts'
+import { namesSchema, serializerOf, subjectOf } from './subject-serializer.ts'
+import { templateArgument } from './template-input.ts'
 
 const REGISTRY_OPTIONS = [
   'value-subject',

@@ -1,24 +1,24 @@
 // Implements `samsa consume --group`.
 
-import { isStdoutFile } from '../../../../env/process/stdout-file.js'
-import { partitionName } from '../../../../protocol/topic-partition.js'
-import { addToMessage, withAdvice } from '../../../../util/error-message.js'
-import { counted } from '../../../../util/format.js'
-import { groupBy } from '../../../../util/group-by.js'
-import { samsaCommand, shellOption } from '../../../../util/shell-quote.js'
-import { END, FIRST } from '../../../admin/position.js'
-import type { Delivery } from '../../../cluster-client/consumer/fetcher.js'
-import type { PartitionPosition } from '../../../cluster-client/consumer/partition-position.js'
-import { TopicConsumer } from '../../../cluster-client/consumer/topic-consumer.js'
-import { EARLIEST, LATEST } from '../../../cluster-client/list-offsets.js'
-import { UsageError } from '../../parsing/usage.js'
-import { isClosedPipe, OutputError } from '../../terminal/output-error.js'
-import { consumerSettings } from './follow-topic.js'
-import type { LimitedOutput } from './limited-output.js'
-import type { ReadCall } from './options.js'
-import type { RecordRange } from './record-range.js'
-import type { PartitionRange } from './topic-ranges.js'
-import type { OpenTopics } from './topic-set.js'
+import { isStdoutFile } from '../../../../env/process/stdout-file.ts'
+import { partitionName } from '../../../../protocol/topic-partition.ts'
+import { addToMessage, withAdvice } from '../../../../util/error-message.ts'
+import { counted } from '../../../../util/format.ts'
+import { groupBy } from '../../../../util/group-by.ts'
+import { samsaCommand, shellOption } from '../../../../util/shell-quote.ts'
+import { END, FIRST } from '../../../admin/position.ts'
+import type { Delivery } from '../../../cluster-client/consumer/fetcher.ts'
+import type { PartitionPosition } from '../../../cluster-client/consumer/partition-position.ts'
+import { TopicConsumer } from '../../../cluster-client/consumer/topic-consumer.ts'
+import { EARLIEST, LATEST } from '../../../cluster-client/list-offsets.ts'
+import { UsageError } from '../../parsing/usage.ts'
+import { isClosedPipe, OutputError } from '../../terminal/output-error.ts'
+import { consumerSettings } from './follow-topic.ts'
+import type { LimitedOutput } from './limited-output.ts'
+import type { ReadCall } from './options.ts'
+import type { RecordRange } from './record-range.ts'
+import type { PartitionRange } from './topic-ranges.ts'
+import type { OpenTopics } from './topic-set.ts'
 
 const MEMBERSHIP = {
   groupInstanceId: null,
@@ -51,13 +51,16 @@ export class GroupConsumer {
   #isStopped = false
   #hasAssignment = false
   #interruptPoll = (): void => {}
+  private readonly call: ReadCall
+  private readonly topics: OpenTopics
+  private readonly resetTo: bigint
+  private readonly follows: boolean
 
-  constructor(
-    private readonly call: ReadCall,
-    private readonly topics: OpenTopics,
-    private readonly resetTo: bigint,
-    private readonly follows: boolean,
-  ) {
+  constructor(call: ReadCall, topics: OpenTopics, resetTo: bigint, follows: boolean) {
+    this.call = call
+    this.topics = topics
+    this.resetTo = resetTo
+    this.follows = follows
     const ranges = topics.opened.flatMap((each) => each.ranges)
     this.#ranges = new Map(ranges.map((each) => [partitionName(each), each]))
     this.#groupId = call.value('group')!

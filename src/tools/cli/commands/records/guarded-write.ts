@@ -1,9 +1,9 @@
-import { withAdvice } from '../../../../util/error-message.js'
-import { Admin } from '../../../admin/admin.js'
-import { IdempotentProducer } from '../../../record-io/write/idempotent-producer.js'
-import type { SendBatch } from '../../../record-io/write/record-import.js'
-import type { CommandContext } from '../../context/command.js'
-import { WriteWatch } from './write-watch.js'
+import { withAdvice } from '../../../../util/error-message.ts'
+import { Admin } from '../../../admin/admin.ts'
+import { IdempotentProducer } from '../../../record-io/write/idempotent-producer.ts'
+import type { SendBatch } from '../../../record-io/write/record-import.ts'
+import type { CommandContext } from '../../context/command.ts'
+import { WriteWatch } from './write-watch.ts'
 
 /** The time in ms for which an interrupted command waits for the outcome of the batch in flight. */
 const GRACE_MS = 900

@@ -1,61 +1,61 @@
-import { fileChunks, namedPathType } from '../../../../env/disk/host-files.js'
-import { systemClock } from '../../../../env/time/clock.js'
-import { formatDuration, listed } from '../../../../util/format.js'
-import { shellOption } from '../../../../util/shell-quote.js'
-import { MAX_RANDOM_SEED } from '../../../record-io/generate/model.js'
-import type { Layout } from '../../../record-io/layout/layout.js'
-import type { FileContent } from '../../../record-io/read/file-content.js'
-import { type FileOptions, recordFile } from '../../../record-io/read/record-file.js'
+import { fileChunks, namedPathType } from '../../../../env/disk/host-files.ts'
+import { systemClock } from '../../../../env/time/clock.ts'
+import { formatDuration, listed } from '../../../../util/format.ts'
+import { shellOption } from '../../../../util/shell-quote.ts'
+import { MAX_RANDOM_SEED } from '../../../record-io/generate/model.ts'
+import type { Layout } from '../../../record-io/layout/layout.ts'
+import type { FileContent } from '../../../record-io/read/file-content.ts'
+import { type FileOptions, recordFile } from '../../../record-io/read/record-file.ts'
 import {
   partitionedByKey,
   type RecordSource,
   type SourceStage,
-} from '../../../record-io/read/record-source.js'
-import { checkRowOptions, flagOf, ROW_OPTIONS } from '../../../record-io/read/row-options.js'
-import { withoutWaiting } from '../../../record-io/replay/pacer.js'
-import { Replay, type ReplayOptions } from '../../../record-io/replay/replay.js'
-import { mergedByTime, sortedByTime } from '../../../record-io/replay/time-order.js'
-import { ValueEditor } from '../../../record-io/replay/value-editor.js'
-import { avroFileSchema, type KnownSchema } from '../../../record-io/schemas/known-schema.js'
+} from '../../../record-io/read/record-source.ts'
+import { checkRowOptions, flagOf, ROW_OPTIONS } from '../../../record-io/read/row-options.ts'
+import { withoutWaiting } from '../../../record-io/replay/pacer.ts'
+import { Replay, type ReplayOptions } from '../../../record-io/replay/replay.ts'
+import { mergedByTime, sortedByTime } from '../../../record-io/replay/time-order.ts'
+import { ValueEditor } from '../../../record-io/replay/value-editor.ts'
+import { avroFileSchema, type KnownSchema } from '../../../record-io/schemas/known-schema.ts'
 import {
   type Part,
   RENUMBERINGS,
   type Renumbering,
   type RenumberingChoice,
-} from '../../../record-io/schemas/schema-id-evidence.js'
-import type { SchemaSerializer } from '../../../record-io/schemas/schema-serializer.js'
-import type { TopicSerializers } from '../../../record-io/schemas/topic-serializers.js'
-import { importCommand } from '../../../record-io/write/import-command.js'
+} from '../../../record-io/schemas/schema-id-evidence.ts'
+import type { SchemaSerializer } from '../../../record-io/schemas/schema-serializer.ts'
+import type { TopicSerializers } from '../../../record-io/schemas/topic-serializers.ts'
+import { importCommand } from '../../../record-io/write/import-command.ts'
 import {
   type PreviewRecord,
   previewDecoder,
   previewOf,
-} from '../../../record-io/write/import-preview.js'
-import { RecordImport } from '../../../record-io/write/record-import.js'
-import { RecordSpool } from '../../../record-io/write/record-spool.js'
-import { RetainedSource } from '../../../record-io/write/retained-source.js'
-import type { WriteProgress } from '../../../record-io/write/write-progress.js'
-import type { CommandOutput } from '../../context/command.js'
-import type { KafkaOperations } from '../../context/kafka-operations.js'
-import { openSchemaStore, type SchemaStore } from '../../context/schema-store.js'
-import { type Options, optionNames } from '../../parsing/options.js'
-import type { UncheckedArguments } from '../../parsing/parser.js'
-import { UsageError, withUsageErrors } from '../../parsing/usage.js'
-import { Progress } from '../../terminal/progress.js'
-import { cell } from '../../terminal/table.js'
-import { errorLine } from '../../terminal/terminal.js'
-import { type ImportCall, importOptions } from './options.js'
-import { previewTable } from './preview-table.js'
-import { replayOptionsOf } from './replay-options.js'
+} from '../../../record-io/write/import-preview.ts'
+import { RecordImport } from '../../../record-io/write/record-import.ts'
+import { RecordSpool } from '../../../record-io/write/record-spool.ts'
+import { RetainedSource } from '../../../record-io/write/retained-source.ts'
+import type { WriteProgress } from '../../../record-io/write/write-progress.ts'
+import type { CommandOutput } from '../../context/command.ts'
+import type { KafkaOperations } from '../../context/kafka-operations.ts'
+import { openSchemaStore, type SchemaStore } from '../../context/schema-store.ts'
+import { type Options, optionNames } from '../../parsing/options.ts'
+import type { UncheckedArguments } from '../../parsing/parser.ts'
+import { UsageError, withUsageErrors } from '../../parsing/usage.ts'
+import { Progress } from '../../terminal/progress.ts'
+import { cell } from '../../terminal/table.ts'
+import { errorLine } from '../../terminal/terminal.ts'
+import { type ImportCall, importOptions } from './options.ts'
+import { previewTable } from './preview-table.ts'
+import { replayOptionsOf } from './replay-options.ts'
 import {
   checkSubjectOptions,
   importSerializers,
   namesSchema,
   PLAIN_ADVICE,
-} from './subject-serializer.js'
-import { checkForTopic, createTopic, type PlannedTopic, planTopic } from './target-topic.js'
-import { readTemplate, templateArgument } from './template-input.js'
-import { writeInput } from './write-input.js'
+} from './subject-serializer.ts'
+import { checkForTopic, createTopic, type PlannedTopic, planTopic } from './target-topic.ts'
+import { readTemplate, templateArgument } from './template-input.ts'
+import { writeInput } from './write-input.ts'
 
 /** A pipe cannot be read twice, so it is held in memory. */
 const MAX_PIPE_MIB = 1024
@@ -336,7 +336,7 @@ async function rowTemplate(
   if (call.isGiven('resume')) throw new UsageError('--resume cannot be used with a template')
   if (rows.rows === 'records') throw new UsageError('--rows records cannot be used with a template')
   const { template, isRecordTemplate } = await readTemplate(call)
-  const { compileRowTemplate } = await import('../../../record-io/generate/row-template.js')
+  const { compileRowTemplate } = await import('../../../record-io/generate/row-template.ts')
   const compile = (hasSchema: boolean) =>
     compileRowTemplate({
       template: template!,

@@ -1,6 +1,6 @@
 // Keeps `samsa produce` from storing the lines of an indented JSON document. Other invalid JSON is a valid test input.
-import { withAdvice } from '../../../../util/error-message.js'
-import type { LineBlock } from '../../terminal/input-lines.js'
+import { withAdvice } from '../../../../util/error-message.ts'
+import type { LineBlock } from '../../terminal/input-lines.ts'
 
 const LAST_BYTES = new Set(Buffer.from('{[,: \t'))
 /** The first line of a document, possibly after a key. */

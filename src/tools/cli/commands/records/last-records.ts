@@ -1,16 +1,16 @@
 // Finds the newest records by reading backwards. It holds the first ones that it finds, and reads the others again.
 
-import { contentBytes } from '../../../../protocol/records/record.js'
-import { groupBy } from '../../../../util/group-by.js'
-import { mapInBatches } from '../../../../util/map-in-batches.js'
-import { type RecordModel, storedModel } from '../../../admin/models.js'
-import type { OffsetRange } from '../../../cluster-client/consumer/fetched-records.js'
-import type { Visit } from '../../../cluster-client/consumer/partition-scan.js'
-import type { TopicReader } from '../../../cluster-client/consumer/topic-reader.js'
-import type { LimitedOutput } from './limited-output.js'
-import { type DecodedRecord, heldBytes, heldBytesOf } from './record-decoder.js'
-import type { RecordSelector, TopicSelector } from './record-selector.js'
-import type { OpenTopics } from './topic-set.js'
+import { contentBytes } from '../../../../protocol/records/record.ts'
+import { groupBy } from '../../../../util/group-by.ts'
+import { mapInBatches } from '../../../../util/map-in-batches.ts'
+import { type RecordModel, storedModel } from '../../../admin/models.ts'
+import type { OffsetRange } from '../../../cluster-client/consumer/fetched-records.ts'
+import type { Visit } from '../../../cluster-client/consumer/partition-scan.ts'
+import type { TopicReader } from '../../../cluster-client/consumer/topic-reader.ts'
+import type { LimitedOutput } from './limited-output.ts'
+import { type DecodedRecord, heldBytes, heldBytesOf } from './record-decoder.ts'
+import type { RecordSelector, TopicSelector } from './record-selector.ts'
+import type { OpenTopics } from './topic-set.ts'
 
 /** Maximum number of offsets per step when reading backwards. */
 const MAX_STEP = 50_000

@@ -1,11 +1,11 @@
 // Reports the records that arrive after newer ones, and that a selection by time includes or omits.
 
-import { partitionName } from '../../../../protocol/topic-partition.js'
-import { counted, listed } from '../../../../util/format.js'
-import { isInRange, type TimeRange } from '../../../cluster-client/consumer/time-range.js'
-import type { CommandContext } from '../../context/command.js'
-import type { RecordPrinter } from './record-printer.js'
-import type { OpenTopics } from './topic-set.js'
+import { partitionName } from '../../../../protocol/topic-partition.ts'
+import { counted, listed } from '../../../../util/format.ts'
+import { isInRange, type TimeRange } from '../../../cluster-client/consumer/time-range.ts'
+import type { CommandContext } from '../../context/command.ts'
+import type { RecordPrinter } from './record-printer.ts'
+import type { OpenTopics } from './topic-set.ts'
 
 /** Adds a notice about the records that follow the position of a start time, but are older than it. */
 export function countingLateRecords(

@@ -1,5 +1,5 @@
-import { LatestRecords } from '../../../cluster-client/consumer/latest-records.js'
-import type { TopicRanges } from './topic-ranges.js'
+import { LatestRecords } from '../../../cluster-client/consumer/latest-records.ts'
+import type { TopicRanges } from './topic-ranges.ts'
 
 const MAX_KEYS = 1_000_000
 const ADVICE = 'Read one partition at a time with --partition, or fewer records with --from'

@@ -1,13 +1,13 @@
-import { contentBytes, type SkipRecord } from '../../../../protocol/records/record.js'
-import type { TopicPartition } from '../../../../protocol/topic-partition.js'
-import { type RecordModel, storedModel } from '../../../admin/models.js'
-import type { OffsetRange } from '../../../cluster-client/consumer/fetched-records.js'
-import type { Delivery } from '../../../cluster-client/consumer/fetcher.js'
-import type { Visit } from '../../../cluster-client/consumer/partition-scan.js'
-import type { TopicReader } from '../../../cluster-client/consumer/topic-reader.js'
-import type { DecodedRecord } from './record-decoder.js'
-import type { RecordPrinter } from './record-printer.js'
-import type { RecordSelector } from './record-selector.js'
+import { contentBytes, type SkipRecord } from '../../../../protocol/records/record.ts'
+import type { TopicPartition } from '../../../../protocol/topic-partition.ts'
+import { type RecordModel, storedModel } from '../../../admin/models.ts'
+import type { OffsetRange } from '../../../cluster-client/consumer/fetched-records.ts'
+import type { Delivery } from '../../../cluster-client/consumer/fetcher.ts'
+import type { Visit } from '../../../cluster-client/consumer/partition-scan.ts'
+import type { TopicReader } from '../../../cluster-client/consumer/topic-reader.ts'
+import type { DecodedRecord } from './record-decoder.ts'
+import type { RecordPrinter } from './record-printer.ts'
+import type { RecordSelector } from './record-selector.ts'
 
 /** A consumer's position moves after this many bytes or records, so that a slow output can be interrupted. */
 const STEP_BYTES = 64 * 1024
@@ -24,12 +24,15 @@ export class LimitedOutput {
   /** The records that the printer has received as spans, and not yet written. They precede the pending ones. */
   #spanCount = 0
   #lastSpanOffset = -1
+  private readonly selector: RecordSelector
+  private readonly printer: RecordPrinter
+  private readonly max: number
 
-  constructor(
-    private readonly selector: RecordSelector,
-    private readonly printer: RecordPrinter,
-    private readonly max: number,
-  ) {}
+  constructor(selector: RecordSelector, printer: RecordPrinter, max: number) {
+    this.selector = selector
+    this.printer = printer
+    this.max = max
+  }
 
   get isFull(): boolean {
     return this.count >= this.max

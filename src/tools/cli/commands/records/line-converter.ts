@@ -1,18 +1,18 @@
 // Converts the lines of `samsa produce` to records, with the keys, headers and schemas of its options.
 
 import { isUtf8 } from 'node:buffer'
-import type { RecordHeader } from '../../../../protocol/records/record.js'
-import { shellOption } from '../../../../util/shell-quote.js'
-import type { Part } from '../../../record-io/schemas/schema-id-evidence.js'
-import { InvalidValueError } from '../../../record-io/schemas/schema-serializer.js'
-import { defaultSchemaText } from '../../../record-io/schemas/topic-schemas.js'
-import { PackedRecords } from '../../../record-io/write/packed-records.js'
-import type { SchemaStore } from '../../context/schema-store.js'
-import { parseKeyValue, UsageError } from '../../parsing/usage.js'
-import { LineSplitter, type SharedParts } from './line-splitter.js'
-import type { ConvertLines } from './line-windows.js'
-import type { ProduceCall } from './options.js'
-import { namesSchema, PLAIN_ADVICE, subjectSerializer } from './subject-serializer.js'
+import type { RecordHeader } from '../../../../protocol/records/record.ts'
+import { shellOption } from '../../../../util/shell-quote.ts'
+import type { Part } from '../../../record-io/schemas/schema-id-evidence.ts'
+import { InvalidValueError } from '../../../record-io/schemas/schema-serializer.ts'
+import { defaultSchemaText } from '../../../record-io/schemas/topic-schemas.ts'
+import { PackedRecords } from '../../../record-io/write/packed-records.ts'
+import type { SchemaStore } from '../../context/schema-store.ts'
+import { parseKeyValue, UsageError } from '../../parsing/usage.ts'
+import { LineSplitter, type SharedParts } from './line-splitter.ts'
+import type { ConvertLines } from './line-windows.ts'
+import type { ProduceCall } from './options.ts'
+import { namesSchema, PLAIN_ADVICE, subjectSerializer } from './subject-serializer.ts'
 
 /** Null remains null. @throws InvalidValueError */
 type Serialize = (inputs: readonly (Buffer | null)[]) => Promise<readonly (Buffer | null)[]>

@@ -1,12 +1,12 @@
-import { writeVarint } from '../../../../protocol/records/varint.js'
-import type { GrowingBuffer } from '../../../../util/growing-buffer.js'
-import { jsonKeyLength } from '../../../record-io/read/text-lines.js'
-import { InvalidValueError } from '../../../record-io/schemas/schema-serializer.js'
-import type { PackedRecords } from '../../../record-io/write/packed-records.js'
-import { UsageError } from '../../parsing/usage.js'
-import type { LineBlock } from '../../terminal/input-lines.js'
-import type { ProduceCall } from './options.js'
-import { blankLineNotifier } from './spelling-notices.js'
+import { writeVarint } from '../../../../protocol/records/varint.ts'
+import type { GrowingBuffer } from '../../../../util/growing-buffer.ts'
+import { jsonKeyLength } from '../../../record-io/read/text-lines.ts'
+import { InvalidValueError } from '../../../record-io/schemas/schema-serializer.ts'
+import type { PackedRecords } from '../../../record-io/write/packed-records.ts'
+import { UsageError } from '../../parsing/usage.ts'
+import type { LineBlock } from '../../terminal/input-lines.ts'
+import type { ProduceCall } from './options.ts'
+import { blankLineNotifier } from './spelling-notices.ts'
 
 /** The input formats of rpk that are lines with an optional key. */
 const LINE_FORMAT = /^(?:%k([^%{][^%]*))?%v(?:\\n|\n)$/

@@ -1,5 +1,5 @@
-import { FULL_BYTES, PackedRecords } from '../../../record-io/write/packed-records.js'
-import type { LineBlock } from '../../terminal/input-lines.js'
+import { FULL_BYTES, PackedRecords } from '../../../record-io/write/packed-records.ts'
+import type { LineBlock } from '../../terminal/input-lines.ts'
 
 /** Consecutive lines whose records are written together. */
 export interface LineWindow {
@@ -27,11 +27,13 @@ export class LineWindows {
   #failure: { readonly error: unknown } | undefined
   /** Resumes the caller. */
   #onChange = (): void => {}
+  private readonly input: AsyncIterator<LineBlock>
+  private readonly convert: ConvertLines
 
-  constructor(
-    private readonly input: AsyncIterator<LineBlock>,
-    private readonly convert: ConvertLines,
-  ) {}
+  constructor(input: AsyncIterator<LineBlock>, convert: ConvertLines) {
+    this.input = input
+    this.convert = convert
+  }
 
   /**
    * Returns all lines that have arrived, or undefined at the end. The previous window becomes invalid.

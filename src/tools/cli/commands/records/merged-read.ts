@@ -1,16 +1,16 @@
 // Merges the partitions of several topics by time, with a bounded number of records in memory.
 
-import { PriorityQueue } from '../../../../protocol/java/priority-queue.js'
-import { contentBytes } from '../../../../protocol/records/record.js'
-import { mapInBatches } from '../../../../util/map-in-batches.js'
-import { type RecordModel, storedModel } from '../../../admin/models.js'
-import type { OffsetRange } from '../../../cluster-client/consumer/fetched-records.js'
-import type { Visit } from '../../../cluster-client/consumer/partition-scan.js'
-import type { TopicReader } from '../../../cluster-client/consumer/topic-reader.js'
-import type { LimitedOutput } from './limited-output.js'
-import { type DecodedRecord, heldBytes, heldBytesOf } from './record-decoder.js'
-import type { RecordSelector, TopicSelector } from './record-selector.js'
-import type { TopicRanges } from './topic-ranges.js'
+import { PriorityQueue } from '../../../../protocol/java/priority-queue.ts'
+import { contentBytes } from '../../../../protocol/records/record.ts'
+import { mapInBatches } from '../../../../util/map-in-batches.ts'
+import { type RecordModel, storedModel } from '../../../admin/models.ts'
+import type { OffsetRange } from '../../../cluster-client/consumer/fetched-records.ts'
+import type { Visit } from '../../../cluster-client/consumer/partition-scan.ts'
+import type { TopicReader } from '../../../cluster-client/consumer/topic-reader.ts'
+import type { LimitedOutput } from './limited-output.ts'
+import { type DecodedRecord, heldBytes, heldBytesOf } from './record-decoder.ts'
+import type { RecordSelector, TopicSelector } from './record-selector.ts'
+import type { TopicRanges } from './topic-ranges.ts'
 
 /** The approximate memory for the records of all partitions, and of one. Each holds at least one record. */
 const MAX_HELD_BYTES = 32 * 1024 * 1024
@@ -31,14 +31,17 @@ class PartitionCursor {
   /** The records that have not been printed, last first. */
   held: DecodedRecord[] = []
   #nextOffset: number
+  private readonly reader: TopicReader
+  private readonly range: OffsetRange
+  private readonly selector: TopicSelector
+  readonly rank: number
 
   /** @param rank the order among partitions whose next records have the same timestamp */
-  constructor(
-    private readonly reader: TopicReader,
-    private readonly range: OffsetRange,
-    private readonly selector: TopicSelector,
-    readonly rank: number,
-  ) {
+  constructor(reader: TopicReader, range: OffsetRange, selector: TopicSelector, rank: number) {
+    this.reader = reader
+    this.range = range
+    this.selector = selector
+    this.rank = rank
     this.#nextOffset = range.from
   }
 

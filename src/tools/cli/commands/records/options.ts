@@ -1,8 +1,8 @@
 // The options of the commands that read and write records.
 
-import type { CommandContext } from '../../context/command.js'
-import { type OptionName, type Options, optionNames } from '../../parsing/options.js'
-import { protoPathOption, recordOptions, registryOption } from '../common/record-options.js'
+import type { CommandContext } from '../../context/command.ts'
+import { type OptionName, type Options, optionNames } from '../../parsing/options.ts'
+import { protoPathOption, recordOptions, registryOption } from '../common/record-options.ts'
 
 const schemaFileOption = (part: string) => ({
   value: 'FILE',

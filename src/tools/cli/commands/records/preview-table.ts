@@ -1,5 +1,5 @@
-import type { PreviewRecord, Shown } from '../../../record-io/write/import-preview.js'
-import { table, timeText } from '../../terminal/table.js'
+import type { PreviewRecord, Shown } from '../../../record-io/write/import-preview.ts'
+import { table, timeText } from '../../terminal/table.ts'
 
 /** Formats the records of a dry run. */
 export function previewTable(records: readonly PreviewRecord[]): readonly string[] {

@@ -1,11 +1,11 @@
-import { crc32c } from '../../../../protocol/records/crc32c.js'
-import { addToMessage, withAdvice } from '../../../../util/error-message.js'
-import { addFailureReport, isRejection } from '../../../record-io/write/failure-report.js'
-import { resumeCommand } from '../../../record-io/write/import-command.js'
-import { Partitioner, type PartitionRows, roundsOf } from '../../../record-io/write/topic-writer.js'
-import { UsageError } from '../../parsing/usage.js'
-import { LineBlock } from '../../terminal/input-lines.js'
-import type { LineWindow } from './line-windows.js'
+import { crc32c } from '../../../../protocol/records/crc32c.ts'
+import { addToMessage, withAdvice } from '../../../../util/error-message.ts'
+import { addFailureReport, isRejection } from '../../../record-io/write/failure-report.ts'
+import { resumeCommand } from '../../../record-io/write/import-command.ts'
+import { Partitioner, type PartitionRows, roundsOf } from '../../../record-io/write/topic-writer.ts'
+import { UsageError } from '../../parsing/usage.ts'
+import { LineBlock } from '../../terminal/input-lines.ts'
+import type { LineWindow } from './line-windows.ts'
 
 /**
  * The number of leading lines; the end and the partition count of the next round, with its {@link Position}; the
@@ -69,6 +69,9 @@ export class ProducedLines {
   /** The last written line, by partition. */
   readonly #last = new Map<number, number>()
   #inFlight: PartitionRows | undefined
+  private readonly topic: string
+  private readonly partition: number | undefined
+  readonly unit: 'line' | 'value'
 
   /**
    * @param partition that of all records, if the user has chosen it
@@ -76,11 +79,14 @@ export class ProducedLines {
    * @throws UsageError
    */
   constructor(
-    private readonly topic: string,
-    private readonly partition: number | undefined,
-    readonly unit: 'line' | 'value',
+    topic: string,
+    partition: number | undefined,
+    unit: 'line' | 'value',
     token: string | undefined,
   ) {
+    this.topic = topic
+    this.partition = partition
+    this.unit = unit
     if (token === undefined) return
     const [, prefix, end, partitions, openPartition, line, topicId, digest] =
       TOKEN.exec(token) ?? []

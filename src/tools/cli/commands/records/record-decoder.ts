@@ -1,26 +1,26 @@
-import { inlineExecutor } from '../../../../env/threads/executor.js'
-import { contentBytes } from '../../../../protocol/records/record.js'
-import type { RecordModel } from '../../../admin/models.js'
+import { inlineExecutor } from '../../../../env/threads/executor.ts'
+import { contentBytes } from '../../../../protocol/records/record.ts'
+import type { RecordModel } from '../../../admin/models.ts'
 import {
   type DecodedParts,
   partsOf,
   type RecordData,
-} from '../../../record-io/display/record-filter.js'
-import { decodeWithFile } from '../../../record-io/schemas/local-schema.js'
-import type { SpanDecoder } from '../../../record-io/schemas/span-decoder.js'
-import type { DecodedText, ReaderSchema } from '../../../schema-registry/decoding/data-job.js'
-import { type DecodedData, decodedData } from '../../../schema-registry/decoding/decoder.js'
+} from '../../../record-io/display/record-filter.ts'
+import { decodeWithFile } from '../../../record-io/schemas/local-schema.ts'
+import type { SpanDecoder } from '../../../record-io/schemas/span-decoder.ts'
+import type { DecodedText, ReaderSchema } from '../../../schema-registry/decoding/data-job.ts'
+import { type DecodedData, decodedData } from '../../../schema-registry/decoding/decoder.ts'
 import {
   encodedData,
   hasSizeOfLong,
   isPlainValue,
-} from '../../../schema-registry/decoding/framing.js'
-import { Formats } from '../../../schema-registry/formats.js'
-import type { SchemaType } from '../../../schema-registry/model.js'
-import { RegistryError } from '../../../schema-registry/registry-error.js'
-import { openSchemaStore, type SchemaStore } from '../../context/schema-store.js'
-import { UsageError } from '../../parsing/usage.js'
-import type { ReadCall } from './options.js'
+} from '../../../schema-registry/decoding/framing.ts'
+import { Formats } from '../../../schema-registry/formats.ts'
+import type { SchemaType } from '../../../schema-registry/model.ts'
+import { RegistryError } from '../../../schema-registry/registry-error.ts'
+import { openSchemaStore, type SchemaStore } from '../../context/schema-store.ts'
+import { UsageError } from '../../parsing/usage.ts'
+import type { ReadCall } from './options.ts'
 
 const PARTS = ['key', 'value'] as const
 type Part = (typeof PARTS)[number]
@@ -50,13 +50,20 @@ export const heldBytesOf = ({ data, decoded: { key = '', value = '' } }: Decoded
 /** The local schema files and the registry, which all topics of a command share. */
 export class SchemaSources {
   #store: Promise<SchemaStore> | undefined
+  private readonly call: ReadCall
+  /** Decodes on this thread, because a command has no other work, and a worker would copy all data twice. */
+  readonly formats: Formats
+  readonly local: Readonly<Record<Part, ReaderSchema | undefined>>
 
   private constructor(
-    private readonly call: ReadCall,
-    /** Decodes on this thread, because a command has no other work, and a worker would copy all data twice. */
-    readonly formats: Formats,
-    readonly local: Readonly<Record<Part, ReaderSchema | undefined>>,
-  ) {}
+    call: ReadCall,
+    formats: Formats,
+    local: Readonly<Record<Part, ReaderSchema | undefined>>,
+  ) {
+    this.call = call
+    this.formats = formats
+    this.local = local
+  }
 
   /** @throws Error if a schema file is invalid */
   static async open(call: ReadCall): Promise<SchemaSources> {
@@ -96,12 +103,15 @@ export class RecordDecoder {
   #outage: { readonly error: RegistryError; readonly untilMs: number } | undefined
   #firstPlain: RecordModel | undefined
   #hasSerialized = false
+  private readonly call: ReadCall
+  private readonly sources: SchemaSources
+  private readonly options: DecoderOptions
 
-  constructor(
-    private readonly call: ReadCall,
-    private readonly sources: SchemaSources,
-    private readonly options: DecoderOptions,
-  ) {}
+  constructor(call: ReadCall, sources: SchemaSources, options: DecoderOptions) {
+    this.call = call
+    this.sources = sources
+    this.options = options
+  }
 
   /**
    * Makes no request unless a record references a schema.
@@ -257,7 +267,7 @@ async function readerSchema(
     typeOf()
     return undefined
   }
-  const { loadSchemaFile } = await import('../common/schema-file.js')
+  const { loadSchemaFile } = await import('../common/schema-file.ts')
   const protoPaths = call.values('proto-path')
   const load = (choose: typeof typeOf) =>
     loadSchemaFile(formats, name, { typeOf: choose, protoPaths })

@@ -1,19 +1,19 @@
 // Reads the keys and values of `samsa produce` from its arguments, a file or stdin.
 
-import { fileChunks, namedPathType } from '../../../../env/disk/host-files.js'
-import { withAdvice } from '../../../../util/error-message.js'
-import { listed } from '../../../../util/format.js'
-import { shellOption } from '../../../../util/shell-quote.js'
-import { EncodingError } from '../../../../util/text.js'
-import { streamedText } from '../../../record-io/read/file-content.js'
-import { type Reading, ReadingError } from '../../../record-io/read/row-options.js'
-import { importCommand } from '../../../record-io/write/import-command.js'
-import { UsageError } from '../../parsing/usage.js'
-import { LineBlock, lineBlocks } from '../../terminal/input-lines.js'
-import { isStdinTerminal, printStderr } from '../../terminal/terminal.js'
-import { connectionFlags } from '../common/common-options.js'
-import { withoutFragments } from './json-fragments.js'
-import type { ProduceCall } from './options.js'
+import { fileChunks, namedPathType } from '../../../../env/disk/host-files.ts'
+import { withAdvice } from '../../../../util/error-message.ts'
+import { listed } from '../../../../util/format.ts'
+import { shellOption } from '../../../../util/shell-quote.ts'
+import { EncodingError } from '../../../../util/text.ts'
+import { streamedText } from '../../../record-io/read/file-content.ts'
+import { type Reading, ReadingError } from '../../../record-io/read/row-options.ts'
+import { importCommand } from '../../../record-io/write/import-command.ts'
+import { UsageError } from '../../parsing/usage.ts'
+import { LineBlock, lineBlocks } from '../../terminal/input-lines.ts'
+import { isStdinTerminal, printStderr } from '../../terminal/terminal.ts'
+import { connectionFlags } from '../common/common-options.ts'
+import { withoutFragments } from './json-fragments.ts'
+import type { ProduceCall } from './options.ts'
 
 const DATA_FILE = /\.(json|jsonl|ndjson|csv|tsv|txt|avro|gz)$/i
 

@@ -1,26 +1,26 @@
-import { ErrorCode, KafkaError } from '../../../../protocol/errors.js'
-import { counted } from '../../../../util/format.js'
-import { knownTopic } from '../../../cluster-client/metadata.js'
-import { InvalidValueError } from '../../../record-io/schemas/schema-serializer.js'
-import { PackedRecords } from '../../../record-io/write/packed-records.js'
-import { recreatedTargetError, shortId } from '../../../record-io/write/write-progress.js'
-import type { CommandOutput } from '../../context/command.js'
-import type { KafkaOperations } from '../../context/kafka-operations.js'
-import { openSchemaStore, type SchemaStore } from '../../context/schema-store.js'
-import { UsageError } from '../../parsing/usage.js'
-import type { LineBlock } from '../../terminal/input-lines.js'
-import { cell } from '../../terminal/table.js'
-import { errorLine, isStdinTerminal } from '../../terminal/terminal.js'
-import { refuseRepeated } from '../common/common-options.js'
-import { InterruptedError, interruptible } from './guarded-write.js'
-import { lineConverter } from './line-converter.js'
-import { type ConvertLines, type LineWindow, LineWindows } from './line-windows.js'
-import type { ProduceCall, ProduceOption } from './options.js'
-import { ProducedLines } from './produced-lines.js'
-import { inputBlocks, notifyReplacedBytes } from './record-input.js'
-import { notifyKcatPartitioner } from './spelling-notices.js'
-import { checkSubjectOptions } from './subject-serializer.js'
-import { WriteWatch } from './write-watch.js'
+import { ErrorCode, KafkaError } from '../../../../protocol/errors.ts'
+import { counted } from '../../../../util/format.ts'
+import { knownTopic } from '../../../cluster-client/metadata.ts'
+import { InvalidValueError } from '../../../record-io/schemas/schema-serializer.ts'
+import { PackedRecords } from '../../../record-io/write/packed-records.ts'
+import { recreatedTargetError, shortId } from '../../../record-io/write/write-progress.ts'
+import type { CommandOutput } from '../../context/command.ts'
+import type { KafkaOperations } from '../../context/kafka-operations.ts'
+import { openSchemaStore, type SchemaStore } from '../../context/schema-store.ts'
+import { UsageError } from '../../parsing/usage.ts'
+import type { LineBlock } from '../../terminal/input-lines.ts'
+import { cell } from '../../terminal/table.ts'
+import { errorLine, isStdinTerminal } from '../../terminal/terminal.ts'
+import { refuseRepeated } from '../common/common-options.ts'
+import { InterruptedError, interruptible } from './guarded-write.ts'
+import { lineConverter } from './line-converter.ts'
+import { type ConvertLines, type LineWindow, LineWindows } from './line-windows.ts'
+import type { ProduceCall, ProduceOption } from './options.ts'
+import { ProducedLines } from './produced-lines.ts'
+import { inputBlocks, notifyReplacedBytes } from './record-input.ts'
+import { notifyKcatPartitioner } from './spelling-notices.ts'
+import { checkSubjectOptions } from './subject-serializer.ts'
+import { WriteWatch } from './write-watch.ts'
 
 /** Maximum number of partitions that the confirmation lists. */
 const MAX_LISTED = 4
@@ -42,13 +42,19 @@ class ReportingProducer {
   readonly #unlessInterrupted: ReturnType<typeof interruptible>
   /** Guards a whole write, which also waits for metadata and a producer id. */
   readonly #unlessAbandoned: ReturnType<typeof interruptible>
+  private readonly operations: KafkaOperations
+  private readonly topic: string
+  private readonly written: ProducedLines
 
   constructor(
     call: ProduceCall,
-    private readonly operations: KafkaOperations,
-    private readonly topic: string,
-    private readonly written: ProducedLines,
+    operations: KafkaOperations,
+    topic: string,
+    written: ProducedLines,
   ) {
+    this.operations = operations
+    this.topic = topic
+    this.written = written
     this.#unlessInterrupted = interruptible(call)
     this.#unlessAbandoned = interruptible(call)
     const warn = (loss: string): void => call.printStderr(errorLine(`warning: ${loss}`))

@@ -1,9 +1,9 @@
-import { parseTimeOfDay } from '../../../../util/time-of-day.js'
-import { END, FIRST, type Position } from '../../../admin/position.js'
-import type { TimeRange } from '../../../cluster-client/consumer/time-range.js'
-import { UsageError } from '../../parsing/usage.js'
-import { parsePosition } from '../../parsing/values.js'
-import type { ReadCall } from './options.js'
+import { parseTimeOfDay } from '../../../../util/time-of-day.ts'
+import { END, FIRST, type Position } from '../../../admin/position.ts'
+import type { TimeRange } from '../../../cluster-client/consumer/time-range.ts'
+import { UsageError } from '../../parsing/usage.ts'
+import { parsePosition } from '../../parsing/values.ts'
+import type { ReadCall } from './options.ts'
 
 /** The part of a topic that a command reads. */
 export interface RecordRange {

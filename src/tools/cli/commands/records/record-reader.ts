@@ -1,30 +1,30 @@
 // Reads the records that `samsa records` and `samsa consume` show, or that `samsa export` selects.
 
-import { isRetriable } from '../../../../client/retry.js'
-import { TopicReader } from '../../../cluster-client/consumer/topic-reader.js'
-import { TopicGoneError } from '../../../cluster-client/metadata.js'
-import type { CommandOutput } from '../../context/command.js'
-import { UsageError } from '../../parsing/usage.js'
-import { refuseRepeated } from '../common/common-options.js'
-import { printLast } from './last-records.js'
-import { countingLateRecords, warnAboutOmittedRecords } from './late-records.js'
-import { restrictToLatest } from './latest-per-key.js'
-import { LimitedOutput } from './limited-output.js'
-import { type OnRangeError, printMerged } from './merged-read.js'
-import type { ReadCall, ReadOption } from './options.js'
-import { FILTER_OPTIONS } from './options.js'
-import { type RecordPrinter, recordPrinter, streamPrinter } from './record-printer.js'
-import { parseRange, type RecordRange, selectedTimes } from './record-range.js'
-import { RecordSelector, type SelectorMode } from './record-selector.js'
-import { DetailFinder } from './result-details.js'
+import { isRetriable } from '../../../../client/retry.ts'
+import { TopicReader } from '../../../cluster-client/consumer/topic-reader.ts'
+import { TopicGoneError } from '../../../cluster-client/metadata.ts'
+import type { CommandOutput } from '../../context/command.ts'
+import { UsageError } from '../../parsing/usage.ts'
+import { refuseRepeated } from '../common/common-options.ts'
+import { printLast } from './last-records.ts'
+import { countingLateRecords, warnAboutOmittedRecords } from './late-records.ts'
+import { restrictToLatest } from './latest-per-key.ts'
+import { LimitedOutput } from './limited-output.ts'
+import { type OnRangeError, printMerged } from './merged-read.ts'
+import type { ReadCall, ReadOption } from './options.ts'
+import { FILTER_OPTIONS } from './options.ts'
+import { type RecordPrinter, recordPrinter, streamPrinter } from './record-printer.ts'
+import { parseRange, type RecordRange, selectedTimes } from './record-range.ts'
+import { RecordSelector, type SelectorMode } from './record-selector.ts'
+import { DetailFinder } from './result-details.ts'
 import {
   openTransactionsIn,
   type ReadReports,
   readOptions,
   resolveRanges,
   type TopicRanges,
-} from './topic-ranges.js'
-import { type OpenTopics, TopicSet } from './topic-set.js'
+} from './topic-ranges.ts'
+import { type OpenTopics, TopicSet } from './topic-set.ts'
 
 /** `--last` holds the places of its records in memory. */
 const MAX_LAST = 1_000_000
@@ -227,7 +227,7 @@ async function printAndFollow(
   output: LimitedOutput,
   last: number | undefined,
 ): Promise<void> {
-  const { followTopics } = await import('./follow-topic.js')
+  const { followTopics } = await import('./follow-topic.ts')
   const topics = await openTopics(reading)
   await followTopics(topics, output, (onError) =>
     printExisting(reading, topics, output, last, onError),
@@ -235,7 +235,7 @@ async function printAndFollow(
 }
 
 async function printAsGroup(reading: Reading, output: LimitedOutput): Promise<void> {
-  const { GroupConsumer, resetTimestamp } = await import('./group-consumer.js')
+  const { GroupConsumer, resetTimestamp } = await import('./group-consumer.ts')
   const { call, range, follows } = reading
   const resetTo = resetTimestamp(range)
   const topics = await openTopics(reading, follows)

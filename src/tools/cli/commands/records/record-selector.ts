@@ -1,27 +1,27 @@
-import type { RecordSpan, SkipRecord } from '../../../../protocol/records/record.js'
-import { printJson } from '../../../../util/json.js'
-import type { RecordModel } from '../../../admin/models.js'
-import { byteFilter } from '../../../record-io/display/byte-filter.js'
-import { type FindObstacle, obstacleFinder } from '../../../record-io/display/filter-obstacle.js'
-import type { RecordFilter } from '../../../record-io/display/record-filter.js'
+import type { RecordSpan, SkipRecord } from '../../../../protocol/records/record.ts'
+import { printJson } from '../../../../util/json.ts'
+import type { RecordModel } from '../../../admin/models.ts'
+import { byteFilter } from '../../../record-io/display/byte-filter.ts'
+import { type FindObstacle, obstacleFinder } from '../../../record-io/display/filter-obstacle.ts'
+import type { RecordFilter } from '../../../record-io/display/record-filter.ts'
 import {
   type FindMatches,
   matchFinder,
   type RecordMatch,
-} from '../../../record-io/display/record-matches.js'
+} from '../../../record-io/display/record-matches.ts'
 import {
   mergeUntested,
   NO_UNTESTED,
   summarizeUntested,
   type UntestedRecords,
   untestedWarnings,
-} from '../../../record-io/display/untested-records.js'
-import { SpanDecoder } from '../../../record-io/schemas/span-decoder.js'
-import { mayStartWithSchemaId, plainSpanTest } from '../../../schema-registry/decoding/framing.js'
-import { withUsageErrors } from '../../parsing/usage.js'
-import { type CommandFilters, commandFilters } from './command-filters.js'
-import type { ReadCall } from './options.js'
-import { type DecodedRecord, RecordDecoder, SchemaSources } from './record-decoder.js'
+} from '../../../record-io/display/untested-records.ts'
+import { SpanDecoder } from '../../../record-io/schemas/span-decoder.ts'
+import { mayStartWithSchemaId, plainSpanTest } from '../../../schema-registry/decoding/framing.ts'
+import { withUsageErrors } from '../../parsing/usage.ts'
+import { type CommandFilters, commandFilters } from './command-filters.ts'
+import type { ReadCall } from './options.ts'
+import { type DecodedRecord, RecordDecoder, SchemaSources } from './record-decoder.ts'
 
 /** Maximum number of records that are decoded together. */
 const CHUNK_RECORDS = 2000
@@ -63,13 +63,21 @@ export class RecordSelector {
   readonly #topics = new Map<string, TopicSelector>()
   readonly #untested = new Map<string, UntestedRecords>()
   readonly #reported = new Set<string>()
+  private readonly call: ReadCall
+  private readonly mode: SelectorMode
+  private readonly sources: SchemaSources
+  private readonly filters: CommandFilters
 
   private constructor(
-    private readonly call: ReadCall,
-    private readonly mode: SelectorMode,
-    private readonly sources: SchemaSources,
-    private readonly filters: CommandFilters,
+    call: ReadCall,
+    mode: SelectorMode,
+    sources: SchemaSources,
+    filters: CommandFilters,
   ) {
+    this.call = call
+    this.mode = mode
+    this.sources = sources
+    this.filters = filters
     this.#findObstacle = obstacleFinder(mode.isRaw ? [] : filters.conditions)
   }
 

@@ -1,19 +1,19 @@
 // The table of records. A pipe gets the stored text, and a terminal readable text that fits it.
 
-import { once } from '../../../../protocol/once.js'
-import { readableJson } from '../../../../util/json-escapes.js'
-import type { RecordModel } from '../../../admin/models.js'
-import { readableText } from '../../../record-io/display/display-bytes.js'
-import { isPlainValue } from '../../../schema-registry/decoding/framing.js'
-import type { CommandOutput } from '../../context/command.js'
-import { FittedTable } from '../../terminal/fitted-table.js'
-import { cell, columnWidths, tableWithNotes, timeText } from '../../terminal/table.js'
-import { terminalColumns } from '../../terminal/terminal.js'
-import { padEnd } from '../../terminal/text-width.js'
-import { FILTER_OPTIONS, type ReadCall } from './options.js'
-import { type DecodedRecord, undecodedRecord } from './record-decoder.js'
-import { groupsText, matchesText, type ShownRecord } from './result-details.js'
-import { isSeveralTopics } from './topic-set.js'
+import { once } from '../../../../protocol/once.ts'
+import { readableJson } from '../../../../util/json-escapes.ts'
+import type { RecordModel } from '../../../admin/models.ts'
+import { readableText } from '../../../record-io/display/display-bytes.ts'
+import { isPlainValue } from '../../../schema-registry/decoding/framing.ts'
+import type { CommandOutput } from '../../context/command.ts'
+import { FittedTable } from '../../terminal/fitted-table.ts'
+import { cell, columnWidths, tableWithNotes, timeText } from '../../terminal/table.ts'
+import { terminalColumns } from '../../terminal/terminal.ts'
+import { padEnd } from '../../terminal/text-width.ts'
+import { FILTER_OPTIONS, type ReadCall } from './options.ts'
+import { type DecodedRecord, undecodedRecord } from './record-decoder.ts'
+import { groupsText, matchesText, type ShownRecord } from './result-details.ts'
+import { isSeveralTopics } from './topic-set.ts'
 
 const COLUMNS = ['PARTITION', 'OFFSET', 'TIME', 'KEY', 'VALUE'] as const
 /** Fixed column widths for streamed output, which cannot measure later rows. */

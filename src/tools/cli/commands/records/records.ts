@@ -1,7 +1,7 @@
-import { type CommandForm, withOptions } from '../../context/command.js'
-import type { Spellings } from '../../parsing/options.js'
-import { TOPIC_ALIASES } from '../common/common-options.js'
-import { consumeOptions, produceOptions, recordsOptions, resendOptions } from './options.js'
+import { type CommandForm, withOptions } from '../../context/command.ts'
+import type { Spellings } from '../../parsing/options.ts'
+import { TOPIC_ALIASES } from '../common/common-options.ts'
+import { consumeOptions, produceOptions, recordsOptions, resendOptions } from './options.ts'
 
 const READ_ALIASES: Spellings = {
   ...TOPIC_ALIASES,
@@ -72,12 +72,12 @@ export const recordCommands: readonly CommandForm[] = [
         'Print the keys and values of the last hour',
       ],
     ],
-    run: async (call) => (await import('./record-reader.js')).showRecords(call),
+    run: async (call) => (await import('./record-reader.ts')).showRecords(call),
   }),
   withOptions({
     ...produce,
     words: 'produce',
-    run: async (call) => (await import('./record-producer.js')).produceInput(call),
+    run: async (call) => (await import('./record-producer.ts')).produceInput(call),
   }),
   withOptions({
     words: 'consume',
@@ -97,7 +97,7 @@ export const recordCommands: readonly CommandForm[] = [
       ['samsa consume orders -o latest', 'Print only new records'],
       ['samsa consume orders -g billing -n 10', 'Consume and commit ten records'],
     ],
-    run: async (call) => (await import('./record-reader.js')).consumeRecords(call),
+    run: async (call) => (await import('./record-reader.ts')).consumeRecords(call),
   }),
   withOptions({
     words: 'resend',
@@ -105,6 +105,6 @@ export const recordCommands: readonly CommandForm[] = [
     help: 'Produce records again with unchanged bytes and headers, to their original partitions or else by key',
     options: resendOptions,
     aliases: { '--max': '--num' },
-    run: async (call) => (await import('./resend-records.js')).resendRecords(call),
+    run: async (call) => (await import('./resend-records.ts')).resendRecords(call),
   }),
 ]

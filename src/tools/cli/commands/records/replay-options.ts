@@ -1,9 +1,9 @@
-import type { RowOptions } from '../../../record-io/read/row-options.js'
-import type { ReplayOptions } from '../../../record-io/replay/replay.js'
-import type { ValueName } from '../../parsing/options.js'
-import type { ParsedArguments } from '../../parsing/parser.js'
-import { UsageError } from '../../parsing/usage.js'
-import type { ImportCall } from './options.js'
+import type { RowOptions } from '../../../record-io/read/row-options.ts'
+import type { ReplayOptions } from '../../../record-io/replay/replay.ts'
+import type { ValueName } from '../../parsing/options.ts'
+import type { ParsedArguments } from '../../parsing/parser.ts'
+import { UsageError } from '../../parsing/usage.ts'
+import type { ImportCall } from './options.ts'
 
 const REPLAY_OPTIONS = ['rate', 'speed', 'shift-field', 'loop', 'num', 'sort-by-time'] as const
 

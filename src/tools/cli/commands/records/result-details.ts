@@ -1,20 +1,20 @@
 // Adds to the results of several topics what has matched, and which groups have not committed past them.
 
-import { withTimeout } from '../../../../env/time/clock.js'
-import { partitionName } from '../../../../protocol/topic-partition.js'
-import { groupBy } from '../../../../util/group-by.js'
-import { readableExcerpt } from '../../../../util/json-escapes.js'
+import { withTimeout } from '../../../../env/time/clock.ts'
+import { partitionName } from '../../../../protocol/topic-partition.ts'
+import { groupBy } from '../../../../util/group-by.ts'
+import { readableExcerpt } from '../../../../util/json-escapes.ts'
 import {
   type GroupStart,
   type GroupStarts,
   TopicGroups,
-} from '../../../admin/inspect/topic-groups.js'
-import type { RecordMatch } from '../../../record-io/display/record-matches.js'
-import type { CommandContext } from '../../context/command.js'
-import { queryConsole } from '../common/find-console.js'
-import type { DecodedRecord } from './record-decoder.js'
-import type { RecordSelector } from './record-selector.js'
-import type { TopicSet } from './topic-set.js'
+} from '../../../admin/inspect/topic-groups.ts'
+import type { RecordMatch } from '../../../record-io/display/record-matches.ts'
+import type { CommandContext } from '../../context/command.ts'
+import { queryConsole } from '../common/find-console.ts'
+import type { DecodedRecord } from './record-decoder.ts'
+import type { RecordSelector } from './record-selector.ts'
+import type { TopicSet } from './topic-set.ts'
 
 /** The groups are loaded again after this time, or later if that would dominate a long output. */
 const MAX_AGE_MS = 1000
@@ -42,12 +42,15 @@ export class DetailFinder {
   #loadedTopics: ReadonlySet<string> = new Set()
   #expiresMs = 0
   readonly #warnings = new Set<string>()
+  private readonly call: CommandContext
+  private readonly topics: TopicSet
+  private readonly selector: RecordSelector
 
-  constructor(
-    private readonly call: CommandContext,
-    private readonly topics: TopicSet,
-    private readonly selector: RecordSelector,
-  ) {}
+  constructor(call: CommandContext, topics: TopicSet, selector: RecordSelector) {
+    this.call = call
+    this.topics = topics
+    this.selector = selector
+  }
 
   async addTo(records: readonly DecodedRecord[]): Promise<readonly ShownRecord[]> {
     if (records.length === 0) return records

@@ -1,12 +1,12 @@
 // Writes the JSON of a record in its batch. The result is that of its `RecordModel`.
 
-import { isUtf8 } from '../../../../env/values.js'
-import { type RecordSpan, spanRecord } from '../../../../protocol/records/record.js'
-import type { TopicPartition } from '../../../../protocol/topic-partition.js'
-import type { GrowingBuffer } from '../../../../util/growing-buffer.js'
-import { storedModel } from '../../../admin/models.js'
-import { appendAsciiString } from '../../../record-io/json/json-string.js'
-import { escapeJson } from '../../terminal/terminal.js'
+import { isUtf8 } from '../../../../env/values.ts'
+import { type RecordSpan, spanRecord } from '../../../../protocol/records/record.ts'
+import type { TopicPartition } from '../../../../protocol/topic-partition.ts'
+import type { GrowingBuffer } from '../../../../util/growing-buffer.ts'
+import { storedModel } from '../../../admin/models.ts'
+import { appendAsciiString } from '../../../record-io/json/json-string.ts'
+import { escapeJson } from '../../terminal/terminal.ts'
 
 const TIMESTAMP = Buffer.from(',"timestampMs":')
 const VALUE = Buffer.from(',"value":')
@@ -21,8 +21,11 @@ export class SpanJson {
   /** The span of the current batch, and the JSON before the offset, before the key and after the headers. */
   #span: RecordSpan | undefined
   #shared: Buffer[] = []
+  private readonly output: GrowingBuffer
 
-  constructor(private readonly output: GrowingBuffer) {}
+  constructor(output: GrowingBuffer) {
+    this.output = output
+  }
 
   append(source: TopicPartition, span: RecordSpan, decodedValue?: string): void {
     const { output } = this

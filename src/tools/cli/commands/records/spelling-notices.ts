@@ -1,8 +1,8 @@
 // Notices about spellings that have another effect in the tool from which they come.
 
-import type { CommandContext } from '../../context/command.js'
-import { UsageError } from '../../parsing/usage.js'
-import type { ProduceCall, ReadCall } from './options.js'
+import type { CommandContext } from '../../context/command.ts'
+import { UsageError } from '../../parsing/usage.ts'
+import type { ProduceCall, ReadCall } from './options.ts'
 
 /** kafkactl's options for the parts of a record, with the format tokens that print them. */
 const PRINT_OPTIONS: Readonly<Record<string, readonly string[]>> = {

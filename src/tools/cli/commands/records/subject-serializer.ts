@@ -1,17 +1,17 @@
-import { ErrorCode, KafkaError } from '../../../../protocol/errors.js'
-import { withAdvice } from '../../../../util/error-message.js'
-import type { RecordSource } from '../../../record-io/read/record-source.js'
-import type { Part } from '../../../record-io/schemas/schema-id-evidence.js'
+import { ErrorCode, KafkaError } from '../../../../protocol/errors.ts'
+import { withAdvice } from '../../../../util/error-message.ts'
+import type { RecordSource } from '../../../record-io/read/record-source.ts'
+import type { Part } from '../../../record-io/schemas/schema-id-evidence.ts'
 import {
   type SchemaSerializer,
   schemaSerializer,
-} from '../../../record-io/schemas/schema-serializer.js'
-import { topicSubject } from '../../../record-io/schemas/topic-schemas.js'
-import { TopicSerializers } from '../../../record-io/schemas/topic-serializers.js'
-import { RegistryError } from '../../../schema-registry/registry-error.js'
-import type { SchemaStore } from '../../context/schema-store.js'
-import { UsageError } from '../../parsing/usage.js'
-import type { SubjectCall } from './options.js'
+} from '../../../record-io/schemas/schema-serializer.ts'
+import { topicSubject } from '../../../record-io/schemas/topic-schemas.ts'
+import { TopicSerializers } from '../../../record-io/schemas/topic-serializers.ts'
+import { RegistryError } from '../../../schema-registry/registry-error.ts'
+import type { SchemaStore } from '../../context/schema-store.ts'
+import { UsageError } from '../../parsing/usage.ts'
+import type { SubjectCall } from './options.ts'
 
 export const PLAIN_ADVICE = 'To write plain text on purpose, add --skip-schemas'
 

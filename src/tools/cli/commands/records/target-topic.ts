@@ -1,18 +1,18 @@
 // The topic that `samsa import` or `samsa generate` writes to.
 
-import { ErrorCode, KafkaError } from '../../../../protocol/errors.js'
-import { samsaCommand } from '../../../../util/shell-quote.js'
-import { Admin } from '../../../admin/admin.js'
-import { keepingConfigs, refuseExpiries } from '../../../record-io/write/expiry.js'
+import { ErrorCode, KafkaError } from '../../../../protocol/errors.ts'
+import { samsaCommand } from '../../../../util/shell-quote.ts'
+import { Admin } from '../../../admin/admin.ts'
+import { keepingConfigs, refuseExpiries } from '../../../record-io/write/expiry.ts'
 import {
   describeTarget,
   type ImportTopic,
   type RecordImport,
-} from '../../../record-io/write/record-import.js'
-import type { ValidationOptions } from '../../../record-io/write/topic-validation.js'
-import type { KafkaOperations } from '../../context/kafka-operations.js'
-import { connectionFlags } from '../common/common-options.js'
-import type { WriteCall } from './options.js'
+} from '../../../record-io/write/record-import.ts'
+import type { ValidationOptions } from '../../../record-io/write/topic-validation.ts'
+import type { KafkaOperations } from '../../context/kafka-operations.ts'
+import { connectionFlags } from '../common/common-options.ts'
+import type { WriteCall } from './options.ts'
 
 export interface PlannedTopic extends ImportTopic {
   readonly isNew?: boolean

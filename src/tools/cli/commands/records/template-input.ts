@@ -1,11 +1,11 @@
 // The template of `samsa generate` and `samsa import`.
 
-import { textOf } from '../../../../util/text.js'
-import type { TemplateOptions } from '../../../record-io/generate/model.js'
-import type { CommandContext } from '../../context/command.js'
-import { readSchemaFile } from '../../context/schema-store.js'
-import { UsageError } from '../../parsing/usage.js'
-import type { templateOptions } from './options.js'
+import { textOf } from '../../../../util/text.ts'
+import type { TemplateOptions } from '../../../record-io/generate/model.ts'
+import type { CommandContext } from '../../context/command.ts'
+import { readSchemaFile } from '../../context/schema-store.ts'
+import { UsageError } from '../../parsing/usage.ts'
+import type { templateOptions } from './options.ts'
 
 type TemplateCall = CommandContext<typeof templateOptions>
 

@@ -1,29 +1,29 @@
 // Resolves the options of a read to a range of offsets in each partition.
 
-import { pause } from '../../../../env/time/clock.js'
-import { partitionName } from '../../../../protocol/topic-partition.js'
-import { withAdvice } from '../../../../util/error-message.js'
-import { listed } from '../../../../util/format.js'
-import { waitForMarkers } from '../../../admin/inspect/transactions.js'
-import { END, type Position, resolvePosition, searchWarning } from '../../../admin/position.js'
+import { pause } from '../../../../env/time/clock.ts'
+import { partitionName } from '../../../../protocol/topic-partition.ts'
+import { withAdvice } from '../../../../util/error-message.ts'
+import { listed } from '../../../../util/format.ts'
+import { waitForMarkers } from '../../../admin/inspect/transactions.ts'
+import { END, type Position, resolvePosition, searchWarning } from '../../../admin/position.ts'
 import {
   damageError,
   damageText,
   type OffsetRange,
   type OnDamage,
   offsetsText,
-} from '../../../cluster-client/consumer/fetched-records.js'
-import { findRecord, skipOlder } from '../../../cluster-client/consumer/record-search.js'
-import { testedRange } from '../../../cluster-client/consumer/time-range.js'
+} from '../../../cluster-client/consumer/fetched-records.ts'
+import { findRecord, skipOlder } from '../../../cluster-client/consumer/record-search.ts'
+import { testedRange } from '../../../cluster-client/consumer/time-range.ts'
 import type {
   TopicReader,
   TopicReaderOptions,
-} from '../../../cluster-client/consumer/topic-reader.js'
-import { EARLIEST, LATEST, type Offsets, offsetIn } from '../../../cluster-client/list-offsets.js'
-import { UsageError } from '../../parsing/usage.js'
-import { refuseTimestamp } from '../../parsing/values.js'
-import type { ReadCall } from './options.js'
-import { type RecordRange, selectedTimes } from './record-range.js'
+} from '../../../cluster-client/consumer/topic-reader.ts'
+import { EARLIEST, LATEST, type Offsets, offsetIn } from '../../../cluster-client/list-offsets.ts'
+import { UsageError } from '../../parsing/usage.ts'
+import { refuseTimestamp } from '../../parsing/values.ts'
+import type { ReadCall } from './options.ts'
+import { type RecordRange, selectedTimes } from './record-range.ts'
 
 const TRANSACTION_POLL_MS = 250
 const DAMAGE_ACTIONS = ['fail', 'skip', 'read'] as const

@@ -1,28 +1,28 @@
 // The topics that a command reads, and the failures of some of them.
 
-import { isRetriable } from '../../../../client/retry.js'
-import { NetworkError } from '../../../../env/net/network.js'
-import { ErrorCode, KafkaError } from '../../../../protocol/errors.js'
-import { adviceOf, problemOf } from '../../../../util/error-message.js'
-import { mapInBatches } from '../../../../util/map-in-batches.js'
-import type { ClusterClient } from '../../../cluster-client/cluster-client.js'
-import type { TopicList } from '../../../cluster-client/consumer/subscription.js'
+import { isRetriable } from '../../../../client/retry.ts'
+import { NetworkError } from '../../../../env/net/network.ts'
+import { ErrorCode, KafkaError } from '../../../../protocol/errors.ts'
+import { adviceOf, problemOf } from '../../../../util/error-message.ts'
+import { mapInBatches } from '../../../../util/map-in-batches.ts'
+import type { ClusterClient } from '../../../cluster-client/cluster-client.ts'
+import type { TopicList } from '../../../cluster-client/consumer/subscription.ts'
 import {
   fetchMetadata,
   noLeaderError,
   TopicGoneError,
   type TopicMetadata,
   topicError,
-} from '../../../cluster-client/metadata.js'
+} from '../../../cluster-client/metadata.ts'
 import {
   isTopicPattern,
   matchesTopicPattern,
   selectTopics,
   splitTopicList,
-} from '../../../cluster-client/topic-selection.js'
-import type { CommandContext } from '../../context/command.js'
-import { UsageError } from '../../parsing/usage.js'
-import type { ReadOptions, TopicRanges } from './topic-ranges.js'
+} from '../../../cluster-client/topic-selection.ts'
+import type { CommandContext } from '../../context/command.ts'
+import { UsageError } from '../../parsing/usage.ts'
+import type { ReadOptions, TopicRanges } from './topic-ranges.ts'
 
 const MAX_NAMED_INTERNAL = 3
 
@@ -61,12 +61,11 @@ export class TopicSet implements TopicList {
   readonly #topicIds = new Map<string, string>()
   readonly #failed = new Set<string>()
   #existing: readonly string[] = []
+  private readonly call: CommandContext
 
   /** @throws UsageError */
-  constructor(
-    private readonly call: CommandContext,
-    args: readonly string[],
-  ) {
+  constructor(call: CommandContext, args: readonly string[]) {
+    this.call = call
     this.isSeveral = isSeveralTopics(args)
     this.selectors = this.isSeveral ? args.flatMap(splitTopicList) : args
     if (this.selectors.length === 0) throw new UsageError('specify a topic or a pattern')

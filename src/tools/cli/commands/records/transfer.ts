@@ -1,6 +1,6 @@
-import { type CommandForm, withOptions } from '../../context/command.js'
-import { TOPIC_ALIASES } from '../common/common-options.js'
-import { exportOptions, generateOptions, importOptions } from './options.js'
+import { type CommandForm, withOptions } from '../../context/command.ts'
+import { TOPIC_ALIASES } from '../common/common-options.ts'
+import { exportOptions, generateOptions, importOptions } from './options.ts'
 
 export const transferCommands: readonly CommandForm[] = [
   withOptions({
@@ -9,7 +9,7 @@ export const transferCommands: readonly CommandForm[] = [
     help: 'Write the records of a topic and their schemas as JSON Lines (default: to stdout)',
     options: exportOptions,
     aliases: { '--max': '--num' },
-    run: async (call) => (await import('./export-topic.js')).exportTopic(call),
+    run: async (call) => (await import('./export-topic.ts')).exportTopic(call),
   }),
   withOptions({
     words: 'import',
@@ -20,7 +20,7 @@ export const transferCommands: readonly CommandForm[] = [
       ['samsa import rides rides.csv --rate 5 --loop', 'Send five rows a second'],
       ['samsa import rides rides.csv --timestamp-field at --speed 60', 'Replay an hour per minute'],
     ],
-    run: async (call) => (await import('./import-file.js')).importFile(call),
+    run: async (call) => (await import('./import-file.ts')).importFile(call),
   }),
   withOptions({
     words: 'generate',
@@ -39,6 +39,6 @@ export const transferCommands: readonly CommandForm[] = [
       ['samsa generate orders --rate 10', 'Use the subject orders-value, until Ctrl-C'],
       ['samsa generate clicks --template click.json -n 1000', 'Use a template'],
     ],
-    run: async (call) => (await import('./generate-records.js')).generateRecords(call),
+    run: async (call) => (await import('./generate-records.ts')).generateRecords(call),
   }),
 ]

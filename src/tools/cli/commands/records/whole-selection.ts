@@ -1,14 +1,14 @@
 // `samsa export` and `samsa resend` succeed only with every selected record, unless the user allows fewer.
 
-import { RETRY_TIMEOUT_MS } from '../../../../client/retry.js'
-import { withAdvice } from '../../../../util/error-message.js'
-import { listed } from '../../../../util/format.js'
-import { TopicReader } from '../../../cluster-client/consumer/topic-reader.js'
-import type { CommandContext } from '../../context/command.js'
-import type { Flag } from '../../parsing/options.js'
-import type { ReadOptions } from './options.js'
-import type { RecordRange } from './record-range.js'
-import { openTransactionsIn, readOptions, resolveRanges, type TopicRanges } from './topic-ranges.js'
+import { RETRY_TIMEOUT_MS } from '../../../../client/retry.ts'
+import { withAdvice } from '../../../../util/error-message.ts'
+import { listed } from '../../../../util/format.ts'
+import { TopicReader } from '../../../cluster-client/consumer/topic-reader.ts'
+import type { CommandContext } from '../../context/command.ts'
+import type { Flag } from '../../parsing/options.ts'
+import type { ReadOptions } from './options.ts'
+import type { RecordRange } from './record-range.ts'
+import { openTransactionsIn, readOptions, resolveRanges, type TopicRanges } from './topic-ranges.ts'
 
 type SelectionCall = CommandContext<ReadOptions & { 'allow-incomplete': Flag }>
 

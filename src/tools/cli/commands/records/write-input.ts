@@ -1,17 +1,17 @@
 // The last step of `samsa import` and `samsa generate`: writing, with pacing and progress.
 
-import type { Clock, Timer } from '../../../../env/time/clock.js'
-import { addToMessage } from '../../../../util/error-message.js'
-import { formatDuration } from '../../../../util/format.js'
-import type { RecordSource } from '../../../record-io/read/record-source.js'
-import { Pacer, type Timing } from '../../../record-io/replay/pacer.js'
-import { resumeCommand } from '../../../record-io/write/import-command.js'
-import type { ImportTopic, RecordImport } from '../../../record-io/write/record-import.js'
-import type { WriteProgress } from '../../../record-io/write/write-progress.js'
-import type { Progress } from '../../terminal/progress.js'
-import { errorLine } from '../../terminal/terminal.js'
-import { guardedWrite, InterruptedError, interruptible } from './guarded-write.js'
-import type { WriteCall } from './options.js'
+import type { Clock, Timer } from '../../../../env/time/clock.ts'
+import { addToMessage } from '../../../../util/error-message.ts'
+import { formatDuration } from '../../../../util/format.ts'
+import type { RecordSource } from '../../../record-io/read/record-source.ts'
+import { Pacer, type Timing } from '../../../record-io/replay/pacer.ts'
+import { resumeCommand } from '../../../record-io/write/import-command.ts'
+import type { ImportTopic, RecordImport } from '../../../record-io/write/record-import.ts'
+import type { WriteProgress } from '../../../record-io/write/write-progress.ts'
+import type { Progress } from '../../terminal/progress.ts'
+import { errorLine } from '../../terminal/terminal.ts'
+import { guardedWrite, InterruptedError, interruptible } from './guarded-write.ts'
+import type { WriteCall } from './options.ts'
 
 /** A longer wait is divided, so that the progress can count down. */
 const MAX_WAIT_MS = 1000
@@ -122,11 +122,13 @@ class WriteStatus {
   #first: { readonly timeMs: number; readonly count: number } | undefined
   /** The average number of records per second since then. */
   #rate: number | undefined
+  private readonly clock: Clock
+  private readonly checked: CheckedInput
 
-  constructor(
-    private readonly clock: Clock,
-    private readonly checked: CheckedInput,
-  ) {}
+  constructor(clock: Clock, checked: CheckedInput) {
+    this.clock = clock
+    this.checked = checked
+  }
 
   get text(): string {
     const { verb, written, count, timed } = this.checked

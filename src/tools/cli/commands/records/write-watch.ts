@@ -1,8 +1,8 @@
-import { partitionName } from '../../../../protocol/topic-partition.js'
-import type { ClusterClient } from '../../../cluster-client/cluster-client.js'
-import { offsetsText } from '../../../cluster-client/consumer/fetched-records.js'
-import { isOtherTopicId } from '../../../cluster-client/metadata.js'
-import type { ProducedBatch } from '../../../record-io/write/topic-writer.js'
+import { partitionName } from '../../../../protocol/topic-partition.ts'
+import type { ClusterClient } from '../../../cluster-client/cluster-client.ts'
+import { offsetsText } from '../../../cluster-client/consumer/fetched-records.ts'
+import { isOtherTopicId } from '../../../cluster-client/metadata.ts'
+import type { ProducedBatch } from '../../../record-io/write/topic-writer.ts'
 
 /** Finds evidence that the cluster has lost records after it acknowledged them. */
 export class WriteWatch {
@@ -10,11 +10,13 @@ export class WriteWatch {
   readonly #topicIds = new Map<string, string>()
   /** The offset after the last acknowledged record, by partition name. */
   readonly #ends = new Map<string, number>()
+  private readonly brokers: ClusterClient
+  private readonly onLoss: (message: string) => void
 
-  constructor(
-    private readonly brokers: ClusterClient,
-    private readonly onLoss: (message: string) => void,
-  ) {}
+  constructor(brokers: ClusterClient, onLoss: (message: string) => void) {
+    this.brokers = brokers
+    this.onLoss = onLoss
+  }
 
   acknowledged(topic: string, { partition, offset, count }: ProducedBatch): void {
     if (!this.#topicIds.has(topic)) this.#topicIds.set(topic, this.brokers.knownTopicId(topic))

@@ -1,24 +1,24 @@
 // `samsa schemas check`.
 
-import { absolutePath } from '../../../../env/disk/absolute-path.js'
-import { isDescriptorPath, namedPathType } from '../../../../env/disk/host-files.js'
-import { withAdvice } from '../../../../util/error-message.js'
-import { Formats } from '../../../schema-registry/formats.js'
-import type { CompatibilityLevel } from '../../../schema-registry/model.js'
-import { unlessAbsent } from '../../../schema-registry/registry-error.js'
+import { absolutePath } from '../../../../env/disk/absolute-path.ts'
+import { isDescriptorPath, namedPathType } from '../../../../env/disk/host-files.ts'
+import { withAdvice } from '../../../../util/error-message.ts'
+import { Formats } from '../../../schema-registry/formats.ts'
+import type { CompatibilityLevel } from '../../../schema-registry/model.ts'
+import { unlessAbsent } from '../../../schema-registry/registry-error.ts'
 import {
   DEFAULT_LEVEL,
   requireSubject,
   reviewChange,
   reviewSubject,
-} from '../../../schema-registry/review.js'
-import type { Review } from '../../../schema-registry/review-model.js'
-import { reviewLines } from '../../../schema-registry/review-text.js'
-import type { CommandContext, CommandOutput } from '../../context/command.js'
-import type { SchemaStore } from '../../context/schema-store.js'
-import { UsageError } from '../../parsing/usage.js'
-import { escapeControls } from '../../terminal/terminal.js'
-import type { SchemaFile } from '../common/schema-file.js'
+} from '../../../schema-registry/review.ts'
+import type { Review } from '../../../schema-registry/review-model.ts'
+import { reviewLines } from '../../../schema-registry/review-text.ts'
+import type { CommandContext, CommandOutput } from '../../context/command.ts'
+import type { SchemaStore } from '../../context/schema-store.ts'
+import { UsageError } from '../../parsing/usage.ts'
+import { escapeControls } from '../../terminal/terminal.ts'
+import type { SchemaFile } from '../common/schema-file.ts'
 import {
   type checkOptions,
   loadFile,
@@ -26,7 +26,7 @@ import {
   parseLevel,
   parseVersion,
   withStore,
-} from './options.js'
+} from './options.ts'
 
 type CheckCall = CommandContext<typeof checkOptions>
 

@@ -1,8 +1,8 @@
-import { type CommandForm, withOptions } from '../../context/command.js'
-import type { SchemaStore } from '../../context/schema-store.js'
-import { UsageError } from '../../parsing/usage.js'
-import { cell } from '../../terminal/table.js'
-import { parseLevel, registry, withStore } from './options.js'
+import { type CommandForm, withOptions } from '../../context/command.ts'
+import type { SchemaStore } from '../../context/schema-store.ts'
+import { UsageError } from '../../parsing/usage.ts'
+import { cell } from '../../terminal/table.ts'
+import { parseLevel, registry, withStore } from './options.ts'
 
 export const levelCommands: readonly CommandForm[] = [
   withOptions({
@@ -44,5 +44,5 @@ export const levelCommands: readonly CommandForm[] = [
 ]
 
 async function requireSubject({ schemas }: SchemaStore, subject: string): Promise<void> {
-  await (await import('../../../schema-registry/review.js')).requireSubject(schemas, subject)
+  await (await import('../../../schema-registry/review.ts')).requireSubject(schemas, subject)
 }

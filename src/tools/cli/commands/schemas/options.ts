@@ -1,17 +1,17 @@
-import { parseReference } from '../../../schema-registry/administration.js'
-import type { Formats } from '../../../schema-registry/formats.js'
+import { parseReference } from '../../../schema-registry/administration.ts'
+import type { Formats } from '../../../schema-registry/formats.ts'
 import {
   COMPATIBILITY_LEVELS,
   type CompatibilityLevel,
   SCHEMA_TYPES,
   type SchemaType,
-} from '../../../schema-registry/model.js'
-import type { CommandContext, CommandForm, CommandOutput } from '../../context/command.js'
-import type { SchemaStore } from '../../context/schema-store.js'
-import type { Options } from '../../parsing/parser.js'
-import { UsageError, withUsageErrors } from '../../parsing/usage.js'
-import { protoPathOption, registryOption } from '../common/record-options.js'
-import type { Overrides, SchemaFile } from '../common/schema-file.js'
+} from '../../../schema-registry/model.ts'
+import type { CommandContext, CommandForm, CommandOutput } from '../../context/command.ts'
+import type { SchemaStore } from '../../context/schema-store.ts'
+import type { Options } from '../../parsing/parser.ts'
+import { UsageError, withUsageErrors } from '../../parsing/usage.ts'
+import { protoPathOption, registryOption } from '../common/record-options.ts'
+import type { Overrides, SchemaFile } from '../common/schema-file.ts'
 
 export const registry = { 'schema-registry': registryOption } satisfies Options
 
@@ -46,7 +46,7 @@ export function withStore<O extends typeof registry>(
   run: (call: CommandContext<O>, store: SchemaStore) => Promise<CommandOutput>,
 ): CommandForm<O>['run'] {
   return async (call) => {
-    const { openSchemaStore } = await import('../../context/schema-store.js')
+    const { openSchemaStore } = await import('../../context/schema-store.ts')
     const store = await openSchemaStore(call)
     try {
       await store.requireRegistry()
@@ -73,7 +73,7 @@ export async function loadFile(
   file: string,
   { overrides, byDefault }: { overrides?: Overrides; byDefault?: SchemaType } = {},
 ): Promise<SchemaFile> {
-  const { loadSchemaFile } = await import('../common/schema-file.js')
+  const { loadSchemaFile } = await import('../common/schema-file.ts')
   const typeOf = (shown: SchemaType | undefined): SchemaType => {
     const name = call.value('type')?.toUpperCase() ?? shown ?? byDefault
     const type = SCHEMA_TYPES.find((each) => each === name)

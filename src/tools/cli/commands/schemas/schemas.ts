@@ -1,21 +1,21 @@
-import { plural } from '../../../../util/format.js'
-import { indentJson } from '../../../../util/json.js'
-import { mapInBatches } from '../../../../util/map-in-batches.js'
-import { withFailureNote } from '../../../admin/changes.js'
-import type { SubjectSchema } from '../../../schema-registry/model.js'
-import { REGISTRY_ERRORS, RegistryError } from '../../../schema-registry/registry-error.js'
+import { plural } from '../../../../util/format.ts'
+import { indentJson } from '../../../../util/json.ts'
+import { mapInBatches } from '../../../../util/map-in-batches.ts'
+import { withFailureNote } from '../../../admin/changes.ts'
+import type { SubjectSchema } from '../../../schema-registry/model.ts'
+import { REGISTRY_ERRORS, RegistryError } from '../../../schema-registry/registry-error.ts'
 import {
   type CommandContext,
   type CommandForm,
   type CommandOutput,
   withOptions,
-} from '../../context/command.js'
-import type { SchemaStore } from '../../context/schema-store.js'
-import type { Flag } from '../../parsing/options.js'
-import type { Options } from '../../parsing/parser.js'
-import { cell, table } from '../../terminal/table.js'
-import { escapeJson } from '../../terminal/terminal.js'
-import { levelCommands } from './levels.js'
+} from '../../context/command.ts'
+import type { SchemaStore } from '../../context/schema-store.ts'
+import type { Flag } from '../../parsing/options.ts'
+import type { Options } from '../../parsing/parser.ts'
+import { cell, table } from '../../terminal/table.ts'
+import { escapeJson } from '../../terminal/terminal.ts'
+import { levelCommands } from './levels.ts'
 import {
   checkOptions,
   loadForSubject,
@@ -23,7 +23,7 @@ import {
   registry,
   schemaOptions,
   withStore,
-} from './options.js'
+} from './options.ts'
 
 const ALREADY_DELETED: readonly number[] = [
   REGISTRY_ERRORS.SUBJECT_SOFT_DELETED[1],
@@ -94,7 +94,7 @@ export const schemaCommands: readonly CommandForm[] = [
     help: 'Explain how a schema change affects consumers, and exit with code 1 if its level rejects it',
     options: checkOptions,
     aliases: { ...FILE_ALIASES, '--subject': 'SUBJECT|OLD_FILE', ...VERSION_ALIASES },
-    run: async (call) => (await import('./check.js')).checkSchema(call),
+    run: async (call) => (await import('./check.ts')).checkSchema(call),
   }),
   ...levelCommands,
   withOptions({
@@ -116,7 +116,7 @@ async function register(
 ): Promise<CommandOutput> {
   const subject = call.args[0]!
   const file = await loadForSubject(call, store)
-  const { registerFile } = await import('../common/file-registration.js')
+  const { registerFile } = await import('../common/file-registration.ts')
   const { schema, imported } = await registerFile(store, subject, file, call.has('normalize'))
   const { version, id } = schema
   const lines = [...imported, { subject, version, id }].map(

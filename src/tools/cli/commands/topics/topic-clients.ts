@@ -1,26 +1,26 @@
 // The writers and readers in `samsa topics describe`. A failure to find them never fails the command.
 
-import { withTimeout } from '../../../../env/time/clock.js'
-import { formatDuration } from '../../../../util/format.js'
-import { TopicGroups } from '../../../admin/inspect/topic-groups.js'
-import type { BrokerTopicClients } from '../../../console/topics/client-routes.js'
+import { withTimeout } from '../../../../env/time/clock.ts'
+import { formatDuration } from '../../../../util/format.ts'
+import { TopicGroups } from '../../../admin/inspect/topic-groups.ts'
+import type { BrokerTopicClients } from '../../../console/topics/client-routes.ts'
 import {
   groupLimitations,
   groupReaders,
-} from '../../../diagnostics/diagnosis/topic-clients/group-readers.js'
-import { mergeReaders } from '../../../diagnostics/diagnosis/topic-clients/merge-readers.js'
+} from '../../../diagnostics/diagnosis/topic-clients/group-readers.ts'
+import { mergeReaders } from '../../../diagnostics/diagnosis/topic-clients/merge-readers.ts'
 import {
   coverageSentences,
   readerDetails,
   readerName,
   type TopicClients,
   writerDetails,
-} from '../../../diagnostics/diagnosis/topic-clients/model.js'
-import type { CommandContext } from '../../context/command.js'
-import { path } from '../../context/control-client.js'
-import type { Flag } from '../../parsing/options.js'
-import { cell } from '../../terminal/table.js'
-import { NO_CONSOLE, queryConsole } from '../common/find-console.js'
+} from '../../../diagnostics/diagnosis/topic-clients/model.ts'
+import type { CommandContext } from '../../context/command.ts'
+import { path } from '../../context/control-client.ts'
+import type { Flag } from '../../parsing/options.ts'
+import { cell } from '../../terminal/table.ts'
+import { NO_CONSOLE, queryConsole } from '../common/find-console.ts'
 
 type ClientsCall = CommandContext<{ clients: Flag }>
 

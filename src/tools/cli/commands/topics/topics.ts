@@ -1,23 +1,23 @@
-import { ConfigResourceType } from '../../../../metadata/config/resource.js'
-import { ErrorCode, KafkaError } from '../../../../protocol/errors.js'
-import { counted } from '../../../../util/format.js'
-import { applyInOrder, withFailureNote } from '../../../admin/changes.js'
-import { byName, describeConfigs } from '../../../admin/configs.js'
-import type { Topic } from '../../../admin/models.js'
-import type { Of } from '../../../http/schema.js'
+import { ConfigResourceType } from '../../../../metadata/config/resource.ts'
+import { ErrorCode, KafkaError } from '../../../../protocol/errors.ts'
+import { counted } from '../../../../util/format.ts'
+import { applyInOrder, withFailureNote } from '../../../admin/changes.ts'
+import { byName, describeConfigs } from '../../../admin/configs.ts'
+import type { Topic } from '../../../admin/models.ts'
+import type { Of } from '../../../http/schema.ts'
 import {
   type CommandContext,
   type CommandForm,
   type CommandOutput,
   withOptions,
-} from '../../context/command.js'
-import type { TopicToCreate } from '../../context/kafka-operations.js'
-import type { Flag, Value } from '../../parsing/options.js'
-import type { OptionSyntax } from '../../parsing/parser.js'
-import { isUnsignedInteger, parseKeyValue, UsageError } from '../../parsing/usage.js'
-import { cell, tableWithNotes } from '../../terminal/table.js'
-import { configChanges } from '../cluster/configs.js'
-import { TOPIC_ALIASES } from '../common/common-options.js'
+} from '../../context/command.ts'
+import type { TopicToCreate } from '../../context/kafka-operations.ts'
+import type { Flag, Value } from '../../parsing/options.ts'
+import type { OptionSyntax } from '../../parsing/parser.ts'
+import { isUnsignedInteger, parseKeyValue, UsageError } from '../../parsing/usage.ts'
+import { cell, tableWithNotes } from '../../terminal/table.ts'
+import { configChanges } from '../cluster/configs.ts'
+import { TOPIC_ALIASES } from '../common/common-options.ts'
 
 /** Limits of the protocol's int32 and int16 fields. */
 const MAX_PARTITIONS = 2 ** 31 - 1
@@ -133,7 +133,7 @@ export const topicCommands: readonly CommandForm[] = [
       '--partitions': '--partition',
       '--no-confirm': '',
     },
-    run: async (call) => (await import('./trim-topic.js')).trimTopic(call),
+    run: async (call) => (await import('./trim-topic.ts')).trimTopic(call),
   }),
   {
     words: 'topics purge',
@@ -186,7 +186,7 @@ async function describeTopic(call: DescribeCall): Promise<CommandOutput> {
   const output = await partitionsAndConfigs(call)
   // Scripts parse the output, and should not wait for the groups.
   if (!call.has('clients') && (!call.isTerminal || call.has('json'))) return output
-  const { clientLines, findTopicClients } = await import('./topic-clients.js')
+  const { clientLines, findTopicClients } = await import('./topic-clients.ts')
   if (!call.has('json')) for (const line of output.lines) call.print(line)
   const clients = await findTopicClients(call, output.json.name)
   return { json: { ...output.json, clients }, lines: ['', ...clientLines(clients)] }

@@ -1,27 +1,27 @@
-import type { Logger } from '../../../../env/logger.js'
-import { addressText } from '../../../../env/net/address-text.js'
-import type { NetworkAddress } from '../../../../env/net/network.js'
-import { systemHttp } from '../../../../env/net/node-http.js'
-import { systemNetwork } from '../../../../env/net/node-network.js'
-import { systemRandom } from '../../../../env/random.js'
-import { systemClock, systemClocks } from '../../../../env/time/clock.js'
-import { ErrorCode, KafkaError } from '../../../../protocol/errors.js'
-import { Admin } from '../../../admin/admin.js'
-import { Recording } from '../../../capture/recording.js'
-import type { BrokerFinder } from '../../../capture/sender.js'
-import { directClient } from '../../../capture/tap/direct-client.js'
-import { Tap } from '../../../capture/tap/tap.js'
+import type { Logger } from '../../../../env/logger.ts'
+import { addressText } from '../../../../env/net/address-text.ts'
+import type { NetworkAddress } from '../../../../env/net/network.ts'
+import { systemHttp } from '../../../../env/net/node-http.ts'
+import { systemNetwork } from '../../../../env/net/node-network.ts'
+import { systemRandom } from '../../../../env/random.ts'
+import { systemClock, systemClocks } from '../../../../env/time/clock.ts'
+import { ErrorCode, KafkaError } from '../../../../protocol/errors.ts'
+import { Admin } from '../../../admin/admin.ts'
+import { Recording } from '../../../capture/recording.ts'
+import type { BrokerFinder } from '../../../capture/sender.ts'
+import { directClient } from '../../../capture/tap/direct-client.ts'
+import { Tap } from '../../../capture/tap/tap.ts'
 import {
   ClusterClient,
   type ClusterClientOptions,
   tryBootstrapServers,
-} from '../../../cluster-client/cluster-client.js'
-import { clientSecurity } from '../../../cluster-client/login/client-config.js'
-import type { ConsoleContext } from '../../../console/context.js'
-import { consoleHandler } from '../../../console/server/console-handler.js'
-import { CONSOLE_PATH } from '../../../embedded/control/endpoint.js'
-import { TokenGuard } from '../../../embedded/control/token-guard.js'
-import { LazyRegistry } from '../../../schema-registry/lazy-registry.js'
+} from '../../../cluster-client/cluster-client.ts'
+import { clientSecurity } from '../../../cluster-client/login/client-config.ts'
+import type { ConsoleContext } from '../../../console/context.ts'
+import { consoleHandler } from '../../../console/server/console-handler.ts'
+import { CONSOLE_PATH } from '../../../embedded/control/endpoint.ts'
+import { TokenGuard } from '../../../embedded/control/token-guard.ts'
+import { LazyRegistry } from '../../../schema-registry/lazy-registry.ts'
 
 const MB = 1024 * 1024
 const TOKEN_BYTES = 24
@@ -109,7 +109,7 @@ export async function openTap(options: OpenTapOptions): Promise<OpenedTap> {
     security === undefined ? undefined : systemRandom.bytes(TOKEN_BYTES).toString('base64url')
   const unguarded = consoleHandler({
     context,
-    files: async () => (await import('../../../console/page.js')).pageFiles(),
+    files: async () => (await import('../../../console/page.ts')).pageFiles(),
     failureOf: () => undefined,
   })
   const handler = token === undefined ? unguarded : new TokenGuard(unguarded, token)
@@ -152,12 +152,14 @@ class UpstreamConnection {
   #reason = 'still connecting to the brokers'
   #hasFailed = false
   #isClosed = false
+  private readonly upstream: readonly NetworkAddress[]
+  private readonly options: ClusterClientOptions
+  private readonly logger: Logger | undefined
 
-  constructor(
-    private readonly upstream: readonly NetworkAddress[],
-    private readonly options: ClusterClientOptions,
-    private readonly logger?: Logger,
-  ) {
+  constructor(upstream: readonly NetworkAddress[], options: ClusterClientOptions, logger?: Logger) {
+    this.upstream = upstream
+    this.options = options
+    this.logger = logger
     void this.#connect()
   }
 

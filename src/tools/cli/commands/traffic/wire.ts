@@ -1,13 +1,13 @@
-import { addressText, parseAddress } from '../../../../env/net/address-text.js'
-import type { NetworkAddress } from '../../../../env/net/network.js'
-import { ServerSignals } from '../../../../env/process/signals.js'
-import { type CommandForm, withOptions } from '../../context/command.js'
-import { type ClientProperties, readClientConfig } from '../../context/command-config.js'
-import { bootstrapAddresses } from '../../discovery/bootstrap.js'
-import { chooseTarget } from '../../discovery/target.js'
-import { UsageError } from '../../parsing/usage.js'
-import { isStdoutTerminal } from '../../terminal/terminal.js'
-import { decodeOptions } from './decode/options.js'
+import { addressText, parseAddress } from '../../../../env/net/address-text.ts'
+import type { NetworkAddress } from '../../../../env/net/network.ts'
+import { ServerSignals } from '../../../../env/process/signals.ts'
+import { type CommandForm, withOptions } from '../../context/command.ts'
+import { type ClientProperties, readClientConfig } from '../../context/command-config.ts'
+import { bootstrapAddresses } from '../../discovery/bootstrap.ts'
+import { chooseTarget } from '../../discovery/target.ts'
+import { UsageError } from '../../parsing/usage.ts'
+import { isStdoutTerminal } from '../../terminal/terminal.ts'
+import { decodeOptions } from './decode/options.ts'
 
 const LOOPBACK = '127.0.0.1'
 const LAST_PORT = 0xffff
@@ -47,8 +47,8 @@ export const tapCommands: readonly CommandForm[] = [
       const text = upstreamOption ?? properties.get('bootstrap.servers')
       if (text === undefined) throw new UsageError('--upstream HOST:PORT is required')
       // Loaded on demand, because other commands do not need them.
-      const { createLogger } = await import('../../terminal/log.js')
-      const { openTap } = await import('./open-tap.js')
+      const { createLogger } = await import('../../terminal/log.ts')
+      const { openTap } = await import('./open-tap.ts')
       const logger = createLogger('info', isStdoutTerminal() ? 'coloured' : 'json')
       const signals = new ServerSignals(logger)
       const { bootstrap: upstream } = await chooseTarget(text, environment)
@@ -98,7 +98,7 @@ export const decodeCommands: readonly CommandForm[] = [
     options: decodeOptions,
     run: async (call) => {
       // Loaded on demand, because other commands do not need it.
-      const { decode } = await import('./decode/decode.js')
+      const { decode } = await import('./decode/decode.ts')
       await decode(call)
       return { json: undefined, lines: [] }
     },

@@ -1,5 +1,5 @@
-import { propertiesFile } from '../client-properties.js'
-import { javaMessage } from '../java.js'
+import { propertiesFile } from '../client-properties.ts'
+import { javaMessage } from '../java.ts'
 import {
   CONNECTION_OPTIONS,
   CONTROLLER_OPTION,
@@ -10,11 +10,11 @@ import {
   single,
   ToolError,
   type ToolOptions,
-} from '../options.js'
-import { type Tool, type ToolCall, warnUnused } from '../tool.js'
-import type { ConfigChanges, Entity } from './entity.js'
-import { alterQuotas, describeQuotas, QUOTA_TYPES } from './quotas.js'
-import { alterResource, describeResources } from './resources.js'
+} from '../options.ts'
+import { type Tool, type ToolCall, warnUnused } from '../tool.ts'
+import type { ConfigChanges, Entity } from './entity.ts'
+import { alterQuotas, describeQuotas, QUOTA_TYPES } from './quotas.ts'
+import { alterResource, describeResources } from './resources.ts'
 
 /** The entity type that each shorthand option selects. */
 const SHORTHANDS: Readonly<Record<string, string>> = {

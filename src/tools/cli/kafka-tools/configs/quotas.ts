@@ -1,25 +1,25 @@
-import type { RequestClient } from '../../../../client/node-client.js'
-import { javaDouble } from '../../../../metadata/config/java-text.js'
-import { requireNone } from '../../../../protocol/errors.js'
+import type { RequestClient } from '../../../../client/node-client.ts'
+import { javaDouble } from '../../../../metadata/config/java-text.ts'
+import { requireNone } from '../../../../protocol/errors.ts'
 import {
   bucketsOfCapacity,
   bucketsOfGrownMap,
   inHashOrder,
   javaHashCode,
-} from '../../../../protocol/java/hash.js'
+} from '../../../../protocol/java/hash.ts'
 import {
   AlterClientQuotasRequest,
   AlterClientQuotasResponse,
-} from '../../../../protocol/schema/alter-client-quotas.js'
+} from '../../../../protocol/schema/alter-client-quotas.ts'
 import {
   DescribeClientQuotasRequest,
   DescribeClientQuotasResponse,
-} from '../../../../protocol/schema/describe-client-quotas.js'
-import { isScram } from '../../../../security/sasl/scram/mechanism.js'
-import { ToolError } from '../options.js'
-import type { ToolCall } from '../tool.js'
-import type { ConfigChanges, Entity } from './entity.js'
-import { changeUser, describeUsers } from './scram-users.js'
+} from '../../../../protocol/schema/describe-client-quotas.ts'
+import { isScram } from '../../../../security/sasl/scram/mechanism.ts'
+import { ToolError } from '../options.ts'
+import type { ToolCall } from '../tool.ts'
+import type { ConfigChanges, Entity } from './entity.ts'
+import { changeUser, describeUsers } from './scram-users.ts'
 
 /** The protocol's name for each entity type that has quotas, in the order of the output. */
 export const QUOTA_TYPES: ReadonlyMap<string, string> = new Map([

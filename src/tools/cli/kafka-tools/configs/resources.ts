@@ -1,12 +1,12 @@
-import type { RequestClient } from '../../../../client/node-client.js'
-import { ConfigResourceType } from '../../../../metadata/config/resource.js'
-import { requireTopicName } from '../../../../metadata/topic-name.js'
-import { ErrorCode, requireNone } from '../../../../protocol/errors.js'
-import { textsInHashOrder } from '../../../../protocol/java/hash.js'
+import type { RequestClient } from '../../../../client/node-client.ts'
+import { ConfigResourceType } from '../../../../metadata/config/resource.ts'
+import { requireTopicName } from '../../../../metadata/topic-name.ts'
+import { ErrorCode, requireNone } from '../../../../protocol/errors.ts'
+import { textsInHashOrder } from '../../../../protocol/java/hash.ts'
 import {
   ListConfigResourcesRequest,
   ListConfigResourcesResponse,
-} from '../../../../protocol/schema/list-config-resources.js'
+} from '../../../../protocol/schema/list-config-resources.ts'
 import {
   alterConfigs,
   byName,
@@ -14,12 +14,12 @@ import {
   ConfigSource,
   configSourceName,
   describeConfigs,
-} from '../../../admin/configs.js'
-import { describeCluster } from '../../../cluster-client/describe-cluster.js'
-import { listAllGroups } from '../groups/list-groups.js'
-import { ToolError } from '../options.js'
-import type { ToolCall } from '../tool.js'
-import type { ConfigChanges, Entity } from './entity.js'
+} from '../../../admin/configs.ts'
+import { describeCluster } from '../../../cluster-client/describe-cluster.ts'
+import { listAllGroups } from '../groups/list-groups.ts'
+import { ToolError } from '../options.ts'
+import type { ToolCall } from '../tool.ts'
+import type { ConfigChanges, Entity } from './entity.ts'
 
 /** The resource type of each entity type, and the config source of its own overrides. */
 const RESOURCES: Readonly<Record<string, readonly [type: ConfigResourceType, source: number]>> = {

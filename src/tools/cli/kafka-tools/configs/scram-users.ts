@@ -1,14 +1,14 @@
-import { systemRandom } from '../../../../env/random.js'
+import { systemRandom } from '../../../../env/random.ts'
 import {
   isScram,
   MAX_ITERATIONS,
   ScramMechanism,
   scramOfType,
-} from '../../../../security/sasl/scram/mechanism.js'
-import { changeScramUsers, scramUpsertion, scramUsers } from '../../../admin/access.js'
-import { ToolError } from '../options.js'
-import type { ToolCall } from '../tool.js'
-import type { ConfigChanges } from './entity.js'
+} from '../../../../security/sasl/scram/mechanism.ts'
+import { changeScramUsers, scramUpsertion, scramUsers } from '../../../admin/access.ts'
+import { ToolError } from '../options.ts'
+import type { ToolCall } from '../tool.ts'
+import type { ConfigChanges } from './entity.ts'
 
 /** Prints the SCRAM credentials of one user, or of all. */
 export async function describeUsers({ print, client }: ToolCall, name?: string): Promise<void> {

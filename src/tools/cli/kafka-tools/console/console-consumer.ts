@@ -1,24 +1,24 @@
-import { systemRandom } from '../../../../env/random.js'
-import { systemClock } from '../../../../env/time/clock.js'
-import { KafkaError } from '../../../../protocol/errors.js'
-import { TimestampType, timestampType } from '../../../../protocol/records/index.js'
-import { partitionName } from '../../../../protocol/topic-partition.js'
-import type { Isolation } from '../../../cluster-client/consumer/fetch.js'
-import { damageError, type OnDamage } from '../../../cluster-client/consumer/fetched-records.js'
-import type { Delivery } from '../../../cluster-client/consumer/fetcher.js'
-import type { GroupSettings } from '../../../cluster-client/consumer/group-member.js'
+import { systemRandom } from '../../../../env/random.ts'
+import { systemClock } from '../../../../env/time/clock.ts'
+import { KafkaError } from '../../../../protocol/errors.ts'
+import { TimestampType, timestampType } from '../../../../protocol/records/index.ts'
+import { partitionName } from '../../../../protocol/topic-partition.ts'
+import type { Isolation } from '../../../cluster-client/consumer/fetch.ts'
+import { damageError, type OnDamage } from '../../../cluster-client/consumer/fetched-records.ts'
+import type { Delivery } from '../../../cluster-client/consumer/fetcher.ts'
+import type { GroupSettings } from '../../../cluster-client/consumer/group-member.ts'
 import {
   type ConsumerSettings,
   TopicConsumer,
-} from '../../../cluster-client/consumer/topic-consumer.js'
-import { EARLIEST, LATEST } from '../../../cluster-client/list-offsets.js'
+} from '../../../cluster-client/consumer/topic-consumer.ts'
+import { EARLIEST, LATEST } from '../../../cluster-client/list-offsets.ts'
 import {
   booleanProperty,
   choiceProperty,
   integerProperty,
   invalidProperty,
-} from '../client-properties.js'
-import { javaDurationMs, javaRegex } from '../java.js'
+} from '../client-properties.ts'
+import { javaDurationMs, javaRegex } from '../java.ts'
 import {
   CONNECTION_OPTIONS,
   flag,
@@ -27,9 +27,9 @@ import {
   single,
   ToolError,
   type ToolOptions,
-} from '../options.js'
-import type { Tool, ToolCall } from '../tool.js'
-import { createFormatter, type Formatter } from './formatter.js'
+} from '../options.ts'
+import type { Tool, ToolCall } from '../tool.ts'
+import { createFormatter, type Formatter } from './formatter.ts'
 
 const ISOLATION_LEVELS = ['read_uncommitted', 'read_committed']
 const METADATA_MAX_AGE_MS = 3000
@@ -148,11 +148,12 @@ class RecordPrinter {
   count = 0
   readonly #max: number
   #isClosed = false
+  private readonly call: ToolCall
+  private readonly format: Formatter
 
-  constructor(
-    private readonly call: ToolCall,
-    private readonly format: Formatter,
-  ) {
+  constructor(call: ToolCall, format: Formatter) {
+    this.call = call
+    this.format = format
     this.#max = unlessNegative(call.options.integer('max-messages', -1)) ?? Number.POSITIVE_INFINITY
   }
 

@@ -2,18 +2,18 @@ import {
   COMPRESSION_NAMES,
   type CompressionType,
   type RecordInput,
-} from '../../../../protocol/records/index.js'
-import { inputLines } from '../../terminal/input-lines.js'
+} from '../../../../protocol/records/index.ts'
+import { inputLines } from '../../terminal/input-lines.ts'
 import {
   booleanProperty,
   choiceProperty,
   integerProperty,
   propertiesFile,
-} from '../client-properties.js'
-import { CONNECTION_OPTIONS, flag, ignored, repeatable, single, ToolError } from '../options.js'
-import type { Tool, ToolCall } from '../tool.js'
-import { LineReader } from './line-reader.js'
-import { type ProducerSettings, TopicProducer } from './producer.js'
+} from '../client-properties.ts'
+import { CONNECTION_OPTIONS, flag, ignored, repeatable, single, ToolError } from '../options.ts'
+import type { Tool, ToolCall } from '../tool.ts'
+import { LineReader } from './line-reader.ts'
+import { type ProducerSettings, TopicProducer } from './producer.ts'
 
 const LINE_READER =
   /^(org\.apache\.kafka\.tools\.|kafka\.tools\.ConsoleProducer\$)LineMessageReader$/
@@ -87,7 +87,7 @@ export const consoleProducerTool: Tool = {
     const serialize =
       call.schemaType &&
       (await (
-        await import('./schema-serdes.js')
+        await import('./schema-serdes.ts')
       ).recordSerializer(call.schemaType, readerProperties, call.warn))
     const reader = new LineReader(readerProperties, call.warn)
     const settings = settingsOf(call, readerProperties.get('topic')!)

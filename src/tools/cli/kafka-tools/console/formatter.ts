@@ -1,9 +1,9 @@
-import { doubleText, javaFloat } from '../../../../metadata/config/java-text.js'
-import type { LogRecord } from '../../../../protocol/records/index.js'
-import { propertiesFile, warnUnknown } from '../client-properties.js'
-import { ToolError } from '../options.js'
-import type { ToolCall } from '../tool.js'
-import { javaUtf8 } from './line-reader.js'
+import { doubleText, javaFloat } from '../../../../metadata/config/java-text.ts'
+import type { LogRecord } from '../../../../protocol/records/index.ts'
+import { propertiesFile, warnUnknown } from '../client-properties.ts'
+import { ToolError } from '../options.ts'
+import type { ToolCall } from '../tool.ts'
+import { javaUtf8 } from './line-reader.ts'
 
 export interface ConsumedRecord extends LogRecord {
   readonly partition: number
@@ -58,7 +58,7 @@ export async function createFormatter({ options, warn, schemaType }: ToolCall): 
     if (!/^utf-?8$/i.test(value)) throw new ToolError(`${name}=${value} is not supported by samsa`)
     properties.delete(name)
   }
-  const decode = schemaType && (await import('./schema-serdes.js')).recordDeserializer(properties)
+  const decode = schemaType && (await import('./schema-serdes.ts')).recordDeserializer(properties)
   warnUnknown('formatter', properties.keys(), PROPERTIES, warn)
   const format = defaultFormatter(properties, decode === undefined)
   if (decode === undefined) return format

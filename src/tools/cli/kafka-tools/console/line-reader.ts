@@ -1,8 +1,8 @@
 import { isUtf8 } from 'node:buffer'
-import type { RecordInput } from '../../../../protocol/records/index.js'
-import { warnUnknown } from '../client-properties.js'
-import { javaRegex, javaSplit } from '../java.js'
-import { ToolError } from '../options.js'
+import type { RecordInput } from '../../../../protocol/records/index.ts'
+import { warnUnknown } from '../client-properties.ts'
+import { javaRegex, javaSplit } from '../java.ts'
+import { ToolError } from '../options.ts'
 
 const DEFAULTS = {
   'parse.key': 'false',
@@ -28,12 +28,13 @@ export class LineReader {
   readonly #headersSeparator: RegExp
   #lineNumber = 0
   #hasWarned = false
+  private readonly properties: ReadonlyMap<string, string>
+  private readonly warn: (message: string) => void
 
   /** @throws ToolError */
-  constructor(
-    private readonly properties: ReadonlyMap<string, string>,
-    private readonly warn: (message: string) => void,
-  ) {
+  constructor(properties: ReadonlyMap<string, string>, warn: (message: string) => void) {
+    this.properties = properties
+    this.warn = warn
     warnUnknown('reader', properties.keys(), [...Object.keys(DEFAULTS), 'topic'], warn)
     for (const names of DISTINCT) {
       for (const name of names) {

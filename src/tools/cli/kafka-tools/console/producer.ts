@@ -1,17 +1,17 @@
-import { systemRandom } from '../../../../env/random.js'
-import { systemClock } from '../../../../env/time/clock.js'
-import { ErrorCode, errorText, KafkaError } from '../../../../protocol/errors.js'
+import { systemRandom } from '../../../../env/random.ts'
+import { systemClock } from '../../../../env/time/clock.ts'
+import { ErrorCode, errorText, KafkaError } from '../../../../protocol/errors.ts'
 import {
   buildBatch,
   type CompressionType,
   HEADER_SIZE,
   type RecordInput,
-} from '../../../../protocol/records/index.js'
-import { Admin } from '../../../admin/admin.js'
-import { partitionForKey } from '../../../cluster-client/partitioner.js'
-import { IDEMPOTENT_ROUTE, PLAIN_ROUTE, sendBatches } from '../../../cluster-client/produce.js'
-import { IdempotentProducer } from '../../../record-io/write/idempotent-producer.js'
-import type { KafkaOperations } from '../../context/kafka-operations.js'
+} from '../../../../protocol/records/index.ts'
+import { Admin } from '../../../admin/admin.ts'
+import { partitionForKey } from '../../../cluster-client/partitioner.ts'
+import { IDEMPOTENT_ROUTE, PLAIN_ROUTE, sendBatches } from '../../../cluster-client/produce.ts'
+import { IdempotentProducer } from '../../../record-io/write/idempotent-producer.ts'
+import type { KafkaOperations } from '../../context/kafka-operations.ts'
 
 const TIMEOUT_MS = 25_000
 /** The maximum size of a record's fields other than its key, value and headers. */
@@ -49,11 +49,13 @@ export class TopicProducer {
   /** Selects the partition for records without a key. */
   #turn = systemRandom.int(2 ** 30)
   #bytesInTurn = 0
+  private readonly kafka: KafkaOperations
+  private readonly settings: ProducerSettings
 
-  constructor(
-    private readonly kafka: KafkaOperations,
-    private readonly settings: ProducerSettings,
-  ) {}
+  constructor(kafka: KafkaOperations, settings: ProducerSettings) {
+    this.kafka = kafka
+    this.settings = settings
+  }
 
   /** Resolves when every record is acknowledged or rejected. @throws KafkaError */
   async send(records: readonly RecordInput[]): Promise<void> {

@@ -1,7 +1,7 @@
 /** The properties that Confluent's console producers and consumers share. */
-import type { RemoteSchemas } from '../../../schema-registry/remote-schemas.js'
-import { LOGIN_PROPERTIES, remoteRegistry, URL_PROPERTY } from '../../context/registry-address.js'
-import { ToolError } from '../options.js'
+import type { RemoteSchemas } from '../../../schema-registry/remote-schemas.ts'
+import { LOGIN_PROPERTIES, remoteRegistry, URL_PROPERTY } from '../../context/registry-address.ts'
+import { ToolError } from '../options.ts'
 
 /** Unsupported properties that affect data or security, each with the values that samsa's behaviour matches. */
 const UNSUPPORTED: readonly (readonly [name: RegExp, accepted?: RegExp])[] = [

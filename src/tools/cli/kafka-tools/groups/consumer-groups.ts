@@ -1,24 +1,24 @@
-import { ErrorCode, KafkaError } from '../../../../protocol/errors.js'
+import { ErrorCode, KafkaError } from '../../../../protocol/errors.ts'
 import {
   bucketsOfGrownMap,
   inHashOrder,
   javaHashCode,
   textsInHashOrder,
-} from '../../../../protocol/java/hash.js'
-import { compileRe2 } from '../../../../protocol/java/re2.js'
+} from '../../../../protocol/java/hash.ts'
+import { compileRe2 } from '../../../../protocol/java/re2.ts'
 import {
   DeleteGroupsRequest,
   DeleteGroupsResponse,
-} from '../../../../protocol/schema/delete-groups.js'
+} from '../../../../protocol/schema/delete-groups.ts'
 import {
   OffsetDeleteRequest,
   OffsetDeleteResponse,
-} from '../../../../protocol/schema/offset-delete.js'
-import { groupByTopic, partitionName } from '../../../../protocol/topic-partition.js'
-import type { ListedGroup } from '../../../admin/groups.js'
-import type { ClusterClient } from '../../../cluster-client/cluster-client.js'
-import { partitionsIn } from '../../../cluster-client/metadata.js'
-import { javaException, javaMessage, paddedRow, widthOf } from '../java.js'
+} from '../../../../protocol/schema/offset-delete.ts'
+import { groupByTopic, partitionName } from '../../../../protocol/topic-partition.ts'
+import type { ListedGroup } from '../../../admin/groups.ts'
+import type { ClusterClient } from '../../../cluster-client/cluster-client.ts'
+import { partitionsIn } from '../../../cluster-client/metadata.ts'
+import { javaException, javaMessage, paddedRow, widthOf } from '../java.ts'
 import {
   CONNECTION_OPTIONS,
   flag,
@@ -26,12 +26,12 @@ import {
   single,
   ToolError,
   type ToolOptions,
-} from '../options.js'
-import { type Tool, type ToolCall, warnUnused } from '../tool.js'
-import { describeGroups } from './describe.js'
-import { GroupCommandError } from './group.js'
-import { listAllGroups } from './list-groups.js'
-import { parseTopics, resetOffsets, SCENARIOS } from './reset-offsets.js'
+} from '../options.ts'
+import { type Tool, type ToolCall, warnUnused } from '../tool.ts'
+import { describeGroups } from './describe.ts'
+import { GroupCommandError } from './group.ts'
+import { listAllGroups } from './list-groups.ts'
+import { parseTopics, resetOffsets, SCENARIOS } from './reset-offsets.ts'
 
 const DELETE_GROUPS_VERSION = 2
 const ACTIONS = [

@@ -1,19 +1,19 @@
-import { requireNone } from '../../../../protocol/errors.js'
+import { requireNone } from '../../../../protocol/errors.ts'
 import {
   FindCoordinatorRequest,
   FindCoordinatorResponse,
-} from '../../../../protocol/schema/find-coordinator.js'
+} from '../../../../protocol/schema/find-coordinator.ts'
 import {
   groupByTopic,
   partitionName,
   type TopicPartition,
-} from '../../../../protocol/topic-partition.js'
-import type { ClusterClient } from '../../../cluster-client/cluster-client.js'
-import { fetchOffsets } from '../../../cluster-client/group-offsets.js'
-import { LATEST, listOffsets } from '../../../cluster-client/list-offsets.js'
-import { paddedRow, widthOf } from '../java.js'
-import type { ToolCall } from '../tool.js'
-import { describeGroup, type Group, type Member } from './group.js'
+} from '../../../../protocol/topic-partition.ts'
+import type { ClusterClient } from '../../../cluster-client/cluster-client.ts'
+import { fetchOffsets } from '../../../cluster-client/group-offsets.ts'
+import { LATEST, listOffsets } from '../../../cluster-client/list-offsets.ts'
+import { paddedRow, widthOf } from '../java.ts'
+import type { ToolCall } from '../tool.ts'
+import { describeGroup, type Group, type Member } from './group.ts'
 
 const FIND_COORDINATOR_VERSION = 4
 const NONE = '-'

@@ -1,9 +1,9 @@
-import { decodeAssignment } from '../../../../protocol/consumer-protocol.js'
-import { ErrorCode, KafkaError, requireNone } from '../../../../protocol/errors.js'
-import type { TopicPartition } from '../../../../protocol/topic-partition.js'
-import { describeConsumerGroup } from '../../../admin/groups.js'
-import type { ClusterClient } from '../../../cluster-client/cluster-client.js'
-import { ToolError } from '../options.js'
+import { decodeAssignment } from '../../../../protocol/consumer-protocol.ts'
+import { ErrorCode, KafkaError, requireNone } from '../../../../protocol/errors.ts'
+import type { TopicPartition } from '../../../../protocol/topic-partition.ts'
+import { describeConsumerGroup } from '../../../admin/groups.ts'
+import type { ClusterClient } from '../../../cluster-client/cluster-client.ts'
+import { ToolError } from '../options.ts'
 
 export interface Member {
   readonly memberId: string

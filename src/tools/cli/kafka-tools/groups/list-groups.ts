@@ -1,9 +1,9 @@
-import type { ListGroupsRequest } from '../../../../protocol/schema/list-groups.js'
-import type { ListedGroup } from '../../../admin/groups.js'
-import { gapText, incompleteText, requireResponses } from '../../../admin/inspect/coordinators.js'
-import { groupListing } from '../../../admin/inspect/groups.js'
-import type { ClusterClient } from '../../../cluster-client/cluster-client.js'
-import type { ToolCall } from '../tool.js'
+import type { ListGroupsRequest } from '../../../../protocol/schema/list-groups.ts'
+import type { ListedGroup } from '../../../admin/groups.ts'
+import { gapText, incompleteText, requireResponses } from '../../../admin/inspect/coordinators.ts'
+import { groupListing } from '../../../admin/inspect/groups.ts'
+import type { ClusterClient } from '../../../cluster-client/cluster-client.ts'
+import type { ToolCall } from '../tool.ts'
 
 /** Fails if a broker does, as Kafka's admin client. That omits the groups without a coordinator silently. */
 export function listAllGroups(

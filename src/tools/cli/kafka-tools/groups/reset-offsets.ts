@@ -1,30 +1,30 @@
-import { systemClock } from '../../../../env/time/clock.js'
-import { ErrorCode, errorText, KafkaError } from '../../../../protocol/errors.js'
+import { systemClock } from '../../../../env/time/clock.ts'
+import { ErrorCode, errorText, KafkaError } from '../../../../protocol/errors.ts'
 import {
   bucketsOfGrownMap,
   inHashOrder,
   textsInHashOrder,
   topicPartitionHashCode,
-} from '../../../../protocol/java/hash.js'
+} from '../../../../protocol/java/hash.ts'
 import {
   groupByTopic,
   partitionName,
   type TopicPartition,
-} from '../../../../protocol/topic-partition.js'
-import { clampWarning } from '../../../admin/position.js'
-import type { ClusterClient } from '../../../cluster-client/cluster-client.js'
+} from '../../../../protocol/topic-partition.ts'
+import { clampWarning } from '../../../admin/position.ts'
+import type { ClusterClient } from '../../../cluster-client/cluster-client.ts'
 import {
   commitOffsets,
   fetchOffsets,
   type PartitionOffset,
-} from '../../../cluster-client/group-offsets.js'
-import { EARLIEST, LATEST, listOffsets } from '../../../cluster-client/list-offsets.js'
-import { partitionsIn } from '../../../cluster-client/metadata.js'
-import { readToolFile } from '../client-properties.js'
-import { javaDurationMs, javaSplit, paddedRow, widthOf } from '../java.js'
-import { ToolError, type ToolOptions } from '../options.js'
-import type { ToolCall } from '../tool.js'
-import { describeGroup, GroupCommandError } from './group.js'
+} from '../../../cluster-client/group-offsets.ts'
+import { EARLIEST, LATEST, listOffsets } from '../../../cluster-client/list-offsets.ts'
+import { partitionsIn } from '../../../cluster-client/metadata.ts'
+import { readToolFile } from '../client-properties.ts'
+import { javaDurationMs, javaSplit, paddedRow, widthOf } from '../java.ts'
+import { ToolError, type ToolOptions } from '../options.ts'
+import type { ToolCall } from '../tool.ts'
+import { describeGroup, GroupCommandError } from './group.ts'
 
 /** The options that select the new offsets. */
 export const SCENARIOS = [

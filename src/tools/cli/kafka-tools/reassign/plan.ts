@@ -1,6 +1,6 @@
-import { byTopicPartition, partitionName } from '../../../../protocol/topic-partition.js'
-import type { Assignment } from '../../../admin/reassignments.js'
-import { integer, list, object, type Schema, text, validationError } from '../../../http/schema.js'
+import { byTopicPartition, partitionName } from '../../../../protocol/topic-partition.ts'
+import type { Assignment } from '../../../admin/reassignments.ts'
+import { integer, list, object, type Schema, text, validationError } from '../../../http/schema.ts'
 
 const ID = integer(undefined, 0, 0x7fff_ffff)
 const VERSION = { version: integer(undefined, 1, 1) }

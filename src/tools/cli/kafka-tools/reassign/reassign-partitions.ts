@@ -1,23 +1,23 @@
-import { ErrorCode, errorText } from '../../../../protocol/errors.js'
-import { bucketsOfGrownMap, inHashOrder, javaHashCode } from '../../../../protocol/java/hash.js'
+import { ErrorCode, errorText } from '../../../../protocol/errors.ts'
+import { bucketsOfGrownMap, inHashOrder, javaHashCode } from '../../../../protocol/java/hash.ts'
 import {
   byTopicPartition,
   partitionName,
   type TopicPartition,
-} from '../../../../protocol/topic-partition.js'
+} from '../../../../protocol/topic-partition.ts'
 import {
   type Assignment,
   alterReassignments,
   listReassignments,
   type ReassignmentTarget,
-} from '../../../admin/reassignments.js'
-import type { ClusterClient } from '../../../cluster-client/cluster-client.js'
-import { requireKnown } from '../../../cluster-client/metadata.js'
-import { readToolFile } from '../client-properties.js'
-import { CONNECTION_OPTIONS, flag, ignored, rejected, single, ToolError } from '../options.js'
-import type { Tool, ToolCall } from '../tool.js'
-import { formatPlan, parsePlan, parseTopics, proposePlan, requireDistinct } from './plan.js'
-import { clearThrottles, setThrottles } from './throttles.js'
+} from '../../../admin/reassignments.ts'
+import type { ClusterClient } from '../../../cluster-client/cluster-client.ts'
+import { requireKnown } from '../../../cluster-client/metadata.ts'
+import { readToolFile } from '../client-properties.ts'
+import { CONNECTION_OPTIONS, flag, ignored, rejected, single, ToolError } from '../options.ts'
+import type { Tool, ToolCall } from '../tool.ts'
+import { formatPlan, parsePlan, parseTopics, proposePlan, requireDistinct } from './plan.ts'
+import { clearThrottles, setThrottles } from './throttles.ts'
 
 const PLAN_FILE = 'reassignment-json-file'
 const TOPICS_FILE = 'topics-to-move-json-file'

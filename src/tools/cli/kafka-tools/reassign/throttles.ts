@@ -1,8 +1,8 @@
-import { ConfigResourceType } from '../../../../metadata/config/resource.js'
-import { requireNone } from '../../../../protocol/errors.js'
-import type { TopicPartition } from '../../../../protocol/topic-partition.js'
-import { alterConfigs } from '../../../admin/configs.js'
-import type { ClusterClient } from '../../../cluster-client/cluster-client.js'
+import { ConfigResourceType } from '../../../../metadata/config/resource.ts'
+import { requireNone } from '../../../../protocol/errors.ts'
+import type { TopicPartition } from '../../../../protocol/topic-partition.ts'
+import { alterConfigs } from '../../../admin/configs.ts'
+import type { ClusterClient } from '../../../cluster-client/cluster-client.ts'
 
 /** The node ids of a partition's existing and new replicas. */
 export interface Move extends TopicPartition {

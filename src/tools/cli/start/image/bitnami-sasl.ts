@@ -1,20 +1,20 @@
-import type { Disk } from '../../../../env/disk/disk.js'
-import { systemRandom } from '../../../../env/random.js'
-import type { NewRecord } from '../../../../metadata/record.js'
-import { entriesOf } from '../../../../node/node-properties.js'
-import { propertiesText } from '../../../../protocol/java/properties.js'
-import { LOGIN_MODULES } from '../../../../security/sasl/jaas-config.js'
-import { isScram } from '../../../../security/sasl/scram/mechanism.js'
-import { scramRecord } from '../../../../security/sasl/scram/scram-argument.js'
-import type { Environment } from '../../parsing/environment.js'
-import { BITNAMI_CONFIG_DIRECTORY, mountedFile } from './bitnami.js'
+import type { Disk } from '../../../../env/disk/disk.ts'
+import { systemRandom } from '../../../../env/random.ts'
+import type { NewRecord } from '../../../../metadata/record.ts'
+import { entriesOf } from '../../../../node/node-properties.ts'
+import { propertiesText } from '../../../../protocol/java/properties.ts'
+import { LOGIN_MODULES } from '../../../../security/sasl/jaas-config.ts'
+import { isScram } from '../../../../security/sasl/scram/mechanism.ts'
+import { scramRecord } from '../../../../security/sasl/scram/scram-argument.ts'
+import type { Environment } from '../../parsing/environment.ts'
+import { BITNAMI_CONFIG_DIRECTORY, mountedFile } from './bitnami.ts'
 import {
   controllerNames,
   interBrokerListener,
   listenerProtocols,
   type Settings,
   setDefault,
-} from './listeners.js'
+} from './listeners.ts'
 
 const JAAS_FILE = 'java.security.auth.login.config'
 const MECHANISMS = 'sasl.enabled.mechanisms'

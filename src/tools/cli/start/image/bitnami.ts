@@ -1,16 +1,16 @@
-import type { Disk } from '../../../../env/disk/disk.js'
-import { singleNodeProperties } from '../../../../metadata/config/defaults.js'
-import { entriesOf } from '../../../../node/node-properties.js'
-import { textOrLatin1 } from '../../../../util/text.js'
-import type { Environment } from '../../parsing/environment.js'
+import type { Disk } from '../../../../env/disk/disk.ts'
+import { singleNodeProperties } from '../../../../metadata/config/defaults.ts'
+import { entriesOf } from '../../../../node/node-properties.ts'
+import { textOrLatin1 } from '../../../../util/text.ts'
+import type { Environment } from '../../parsing/environment.ts'
 import {
   CONTROLLER,
   CONTROLLER_NAMES,
   listenerProtocols,
   type Settings,
   setDefault,
-} from './listeners.js'
-import { readSecret } from './secrets.js'
+} from './listeners.ts'
+import { readSecret } from './secrets.ts'
 
 export const BITNAMI_PREFIX = 'KAFKA_CFG_'
 export const BITNAMI_CONFIG_DIRECTORY = '/opt/bitnami/kafka/config'

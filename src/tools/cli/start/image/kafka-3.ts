@@ -1,13 +1,13 @@
-import { type BrokerConfigName, brokerConfigs } from '../../../../metadata/config/broker-configs.js'
-import { oldRelease, RELEASE_SETTING } from '../../../../metadata/config/release-configs.js'
-import { MIN_SEGMENT_BYTES } from '../../../../metadata/config/stored-configs.js'
-import { withoutListenerPrefix } from '../../../../metadata/config/synonyms.js'
-import { entriesOf, listenerName } from '../../../../node/node-properties.js'
+import { type BrokerConfigName, brokerConfigs } from '../../../../metadata/config/broker-configs.ts'
+import { oldRelease, RELEASE_SETTING } from '../../../../metadata/config/release-configs.ts'
+import { MIN_SEGMENT_BYTES } from '../../../../metadata/config/stored-configs.ts'
+import { withoutListenerPrefix } from '../../../../metadata/config/synonyms.ts'
+import { entriesOf, listenerName } from '../../../../node/node-properties.ts'
 import {
   STANDARD_AUTHORIZER,
   ZOOKEEPER_AUTHORIZERS,
-} from '../../../../security/acl/authorizer-settings.js'
-import type { Settings } from './listeners.js'
+} from '../../../../security/acl/authorizer-settings.ts'
+import type { Settings } from './listeners.ts'
 
 const VOTERS = 'controller.quorum.voters'
 const ROLES = 'process.roles'

@@ -1,4 +1,4 @@
-import { entriesOf, listenerName } from '../../../../node/node-properties.js'
+import { entriesOf, listenerName } from '../../../../node/node-properties.ts'
 
 export type Settings = Map<string, string>
 

@@ -1,6 +1,6 @@
-import type { Disk } from '../../../../env/disk/disk.js'
-import type { Environment } from '../../parsing/environment.js'
-import { listenerProtocols, type Settings } from './listeners.js'
+import type { Disk } from '../../../../env/disk/disk.ts'
+import type { Environment } from '../../parsing/environment.ts'
+import { listenerProtocols, type Settings } from './listeners.ts'
 
 /** The directory in which the Apache Kafka and Confluent images look for secrets. */
 const SECRETS_DIRECTORY = '/etc/kafka/secrets'

@@ -1,12 +1,12 @@
-import type { Logger } from '../../../../env/logger.js'
-import type { Clock, Timer } from '../../../../env/time/clock.js'
-import { ConfigResourceType } from '../../../../metadata/config/resource.js'
-import { isAlone, type NodeConfiguration } from '../../../../node/node-properties.js'
-import { ErrorCode, isRetriableCode, KafkaError } from '../../../../protocol/errors.js'
-import { Admin, type TopicToCreate } from '../../../admin/admin.js'
-import type { LocalBroker } from '../../../diagnostics/local-broker.js'
-import type { LoadedSeed } from '../../../embedded/seed/loaded-seed.js'
-import type { Environment } from '../../parsing/environment.js'
+import type { Logger } from '../../../../env/logger.ts'
+import type { Clock, Timer } from '../../../../env/time/clock.ts'
+import { ConfigResourceType } from '../../../../metadata/config/resource.ts'
+import { isAlone, type NodeConfiguration } from '../../../../node/node-properties.ts'
+import { ErrorCode, isRetriableCode, KafkaError } from '../../../../protocol/errors.ts'
+import { Admin, type TopicToCreate } from '../../../admin/admin.ts'
+import type { LocalBroker } from '../../../diagnostics/local-broker.ts'
+import type { LoadedSeed } from '../../../embedded/seed/loaded-seed.ts'
+import type { Environment } from '../../parsing/environment.ts'
 
 const RETRY_MS = 500
 /** The errors that also pass while a cluster starts, although they are not retriable. */
@@ -84,13 +84,19 @@ export class StartupTopics {
   readonly #waitingForBrokers = new Set<string>()
   #timer: Timer | undefined
   #isClosed = false
+  private readonly running: () => LocalBroker
+  private readonly clock: Clock
+  private readonly logger: Logger
 
   constructor(
     topics: readonly TopicToCreate[],
-    private readonly running: () => LocalBroker,
-    private readonly clock: Clock,
-    private readonly logger: Logger,
+    running: () => LocalBroker,
+    clock: Clock,
+    logger: Logger,
   ) {
+    this.running = running
+    this.clock = clock
+    this.logger = logger
     this.#pending = new Set(topics)
   }
 

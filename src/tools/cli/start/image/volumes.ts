@@ -1,4 +1,4 @@
-import type { WriteDenial } from '../../../../env/disk/mounts.js'
+import type { WriteDenial } from '../../../../env/disk/mounts.ts'
 
 const OWN_VOLUME = '/var/lib/samsa/data'
 /** The paths at which users of samsa's and the other images mount a volume for data. */

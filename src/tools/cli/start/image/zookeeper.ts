@@ -1,6 +1,6 @@
-import { entriesOf, isAlone, listenerName } from '../../../../node/node-properties.js'
-import type { Environment } from '../../parsing/environment.js'
-import { jaasConfig } from './bitnami-sasl.js'
+import { entriesOf, isAlone, listenerName } from '../../../../node/node-properties.ts'
+import type { Environment } from '../../parsing/environment.ts'
+import { jaasConfig } from './bitnami-sasl.ts'
 import {
   CONTROLLER,
   CONTROLLER_NAMES,
@@ -10,7 +10,7 @@ import {
   PROTOCOL_MAP,
   type Settings,
   setDefault,
-} from './listeners.js'
+} from './listeners.ts'
 
 const VOTERS = 'controller.quorum.voters'
 const ROLES = 'process.roles'

@@ -1,10 +1,10 @@
-import type { FaultSpec } from '../../../embedded/faults/fault-spec.js'
-import type { ProfileName } from '../../../embedded/options/profiles.js'
-import type { StartOptions } from '../../../embedded/options/start-options.js'
-import type { CleanupHold } from '../../../embedded/seed/cleanup-hold.js'
-import type { LoadedSeed } from '../../../embedded/seed/loaded-seed.js'
-import type { BrokerProject } from '../../discovery/project-discovery.js'
-import type { LogLevel } from '../../terminal/log-levels.js'
+import type { FaultSpec } from '../../../embedded/faults/fault-spec.ts'
+import type { ProfileName } from '../../../embedded/options/profiles.ts'
+import type { StartOptions } from '../../../embedded/options/start-options.ts'
+import type { CleanupHold } from '../../../embedded/seed/cleanup-hold.ts'
+import type { LoadedSeed } from '../../../embedded/seed/loaded-seed.ts'
+import type { BrokerProject } from '../../discovery/project-discovery.ts'
+import type { LogLevel } from '../../terminal/log-levels.ts'
 
 /** The start options, and the flags of `samsa start` that have no equivalent option. */
 export interface CommandOptions extends Omit<StartOptions, 'users'> {

@@ -1,15 +1,15 @@
-import { MAX_PORT } from '../../../../env/net/address-text.js'
-import { findConflict } from '../../../embedded/options/conflicts.js'
+import { MAX_PORT } from '../../../../env/net/address-text.ts'
+import { findConflict } from '../../../embedded/options/conflicts.ts'
 import {
   OPTION_NAMES,
   type OptionName,
   START_OPTIONS,
-} from '../../../embedded/options/option-table.js'
-import { refuseMisspeltSetting } from '../../../embedded/options/setting-names.js'
-import { DEFAULT_PORT } from '../../discovery/default-address.js'
-import { UsageError, withUsageErrors } from '../../parsing/usage.js'
-import type { StartArguments } from './arguments.js'
-import { flagNameOf } from './declared-flags.js'
+} from '../../../embedded/options/option-table.ts'
+import { refuseMisspeltSetting } from '../../../embedded/options/setting-names.ts'
+import { DEFAULT_PORT } from '../../discovery/default-address.ts'
+import { UsageError, withUsageErrors } from '../../parsing/usage.ts'
+import type { StartArguments } from './arguments.ts'
+import { flagNameOf } from './declared-flags.ts'
 
 type Option = keyof StartArguments
 

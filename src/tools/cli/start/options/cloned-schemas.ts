@@ -1,6 +1,6 @@
-import { readDescription } from '../../../embedded/seed/clone/clone-seed.js'
-import { hasClonedSchemas, type LoadedSeed } from '../../../embedded/seed/loaded-seed.js'
-import { diskStorage } from '../../../embedded/seed/seed-storage.js'
+import { readDescription } from '../../../embedded/seed/clone/clone-seed.ts'
+import { hasClonedSchemas, type LoadedSeed } from '../../../embedded/seed/loaded-seed.ts'
+import { diskStorage } from '../../../embedded/seed/seed-storage.ts'
 
 /** Tests whether a seed, or the path of one, is a clone with schemas. @throws TypeError for an invalid clone */
 export function needsRegistry(seed: LoadedSeed | string): boolean {

@@ -1,11 +1,11 @@
-import { absoluteMemoryPath, absolutePath } from '../../../../env/disk/absolute-path.js'
-import type { Disk } from '../../../../env/disk/disk.js'
-import { addressText } from '../../../../env/net/address-text.js'
-import { systemRandom } from '../../../../env/random.js'
-import { isLoopback, WILDCARDS } from '../../../../metadata/config/broker-config.js'
-import { ALL_DIRECTORIES } from '../../../../metadata/config/broker-config-rules.js'
-import { resolveConfigVariables } from '../../../../metadata/config/config-providers.js'
-import { singleNodeProperties } from '../../../../metadata/config/defaults.js'
+import { absoluteMemoryPath, absolutePath } from '../../../../env/disk/absolute-path.ts'
+import type { Disk } from '../../../../env/disk/disk.ts'
+import { addressText } from '../../../../env/net/address-text.ts'
+import { systemRandom } from '../../../../env/random.ts'
+import { isLoopback, WILDCARDS } from '../../../../metadata/config/broker-config.ts'
+import { ALL_DIRECTORIES } from '../../../../metadata/config/broker-config-rules.ts'
+import { resolveConfigVariables } from '../../../../metadata/config/config-providers.ts'
+import { singleNodeProperties } from '../../../../metadata/config/defaults.ts'
 import {
   directoriesIn,
   entriesOf,
@@ -15,27 +15,27 @@ import {
   MEMORY_DIRECTORY,
   type NodeConfiguration,
   nodeProperties,
-} from '../../../../node/node-properties.js'
-import { parseProperties } from '../../../../protocol/java/properties.js'
-import { parseScramArgument } from '../../../../security/sasl/scram/scram-argument.js'
-import { textOrLatin1 } from '../../../../util/text.js'
-import { authorizerSettings, protocolOf } from '../../../embedded/nodes/security/client-access.js'
-import { NO_EXPIRATION } from '../../../embedded/options/expiration.js'
-import { producerIdDefaults } from '../../../embedded/options/producer-ids.js'
-import { profileProperties } from '../../../embedded/options/profiles.js'
-import { DEFAULT_DATA_DIR } from '../../discovery/data-directory.js'
-import { DEFAULT_HOST, DEFAULT_PORT } from '../../discovery/default-address.js'
-import type { Environment } from '../../parsing/environment.js'
-import { UsageError } from '../../parsing/usage.js'
-import { isForBitnami } from '../image/bitnami.js'
-import { onAllInterfaces } from '../image/listeners.js'
-import { hasUsers, isSecured, replacesKafka, type StartArguments } from './arguments.js'
+} from '../../../../node/node-properties.ts'
+import { parseProperties } from '../../../../protocol/java/properties.ts'
+import { parseScramArgument } from '../../../../security/sasl/scram/scram-argument.ts'
+import { textOrLatin1 } from '../../../../util/text.ts'
+import { authorizerSettings, protocolOf } from '../../../embedded/nodes/security/client-access.ts'
+import { NO_EXPIRATION } from '../../../embedded/options/expiration.ts'
+import { producerIdDefaults } from '../../../embedded/options/producer-ids.ts'
+import { profileProperties } from '../../../embedded/options/profiles.ts'
+import { DEFAULT_DATA_DIR } from '../../discovery/data-directory.ts'
+import { DEFAULT_HOST, DEFAULT_PORT } from '../../discovery/default-address.ts'
+import type { Environment } from '../../parsing/environment.ts'
+import { UsageError } from '../../parsing/usage.ts'
+import { isForBitnami } from '../image/bitnami.ts'
+import { onAllInterfaces } from '../image/listeners.ts'
+import { hasUsers, isSecured, replacesKafka, type StartArguments } from './arguments.ts'
 import {
   applyImageConventions,
   CONTAINER_DEFAULTS,
   containerProperties,
   jaasFileIn,
-} from './container.js'
+} from './container.ts'
 
 /** Kafka's default for `log.dir`, which configurations written for Kafka rely on. */
 const KAFKA_DATA_DIR = '/tmp/kafka-logs'

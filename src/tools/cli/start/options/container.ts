@@ -1,19 +1,19 @@
-import type { Disk } from '../../../../env/disk/disk.js'
-import { MAX_PORT } from '../../../../env/net/address-text.js'
-import { systemRandom } from '../../../../env/random.js'
-import type { NewRecord } from '../../../../metadata/record.js'
+import type { Disk } from '../../../../env/disk/disk.ts'
+import { MAX_PORT } from '../../../../env/net/address-text.ts'
+import { systemRandom } from '../../../../env/random.ts'
+import type { NewRecord } from '../../../../metadata/record.ts'
 import {
   directoriesIn,
   isAlone,
   type NodeConfiguration,
   storedNodeId,
-} from '../../../../node/node-properties.js'
-import { parseProperties } from '../../../../protocol/java/properties.js'
-import { parseScramArgument } from '../../../../security/sasl/scram/scram-argument.js'
-import { isAnyFormatted } from '../../../../storage/directories/meta-properties.js'
-import { DEFAULT_PORT, DEFAULT_REGISTRY_PORT } from '../../discovery/default-address.js'
-import type { Environment } from '../../parsing/environment.js'
-import { LOG_LEVELS, type LogLevel } from '../../terminal/log-levels.js'
+} from '../../../../node/node-properties.ts'
+import { parseProperties } from '../../../../protocol/java/properties.ts'
+import { parseScramArgument } from '../../../../security/sasl/scram/scram-argument.ts'
+import { isAnyFormatted } from '../../../../storage/directories/meta-properties.ts'
+import { DEFAULT_PORT, DEFAULT_REGISTRY_PORT } from '../../discovery/default-address.ts'
+import type { Environment } from '../../parsing/environment.ts'
+import { LOG_LEVELS, type LogLevel } from '../../terminal/log-levels.ts'
 import {
   addBitnamiDefaults,
   addBitnamiTls,
@@ -22,18 +22,18 @@ import {
   isForBitnami,
   withBitnamiAliases,
   withFileVariables,
-} from '../image/bitnami.js'
-import { addBitnamiSasl, writeBitnamiClientFiles } from '../image/bitnami-sasl.js'
-import { LEGACY_ADDRESS, upgradeSettings } from '../image/kafka-3.js'
+} from '../image/bitnami.ts'
+import { addBitnamiSasl, writeBitnamiClientFiles } from '../image/bitnami-sasl.ts'
+import { LEGACY_ADDRESS, upgradeSettings } from '../image/kafka-3.ts'
 import {
   controllerNames,
   listenerProtocols,
   onAllInterfaces,
   setDefault,
-} from '../image/listeners.js'
-import { addSecrets, SECRET_VARIABLES } from '../image/secrets.js'
-import { replaceZooKeeper, scramUsersIn } from '../image/zookeeper.js'
-import type { StartArguments } from './arguments.js'
+} from '../image/listeners.ts'
+import { addSecrets, SECRET_VARIABLES } from '../image/secrets.ts'
+import { replaceZooKeeper, scramUsersIn } from '../image/zookeeper.ts'
+import type { StartArguments } from './arguments.ts'
 
 const PREFIX = 'KAFKA_'
 const ALL_INTERFACES = '0.0.0.0'

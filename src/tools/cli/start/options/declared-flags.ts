@@ -1,16 +1,16 @@
 // Derives flags from the table of start options.
-import { MAX_PORT } from '../../../../env/net/address-text.js'
+import { MAX_PORT } from '../../../../env/net/address-text.ts'
 import {
   OPTION_NAMES,
   type OptionName,
   START_OPTIONS,
   type StartOption,
-} from '../../../embedded/options/option-table.js'
-import type { StartOptions } from '../../../embedded/options/start-options.js'
-import { type JsonSchema, validationError } from '../../../http/schema.js'
-import { parseChoice, parsePort } from '../../parsing/option-values.js'
-import type { Options, UncheckedArguments } from '../../parsing/parser.js'
-import { isUnsignedInteger, UsageError } from '../../parsing/usage.js'
+} from '../../../embedded/options/option-table.ts'
+import type { StartOptions } from '../../../embedded/options/start-options.ts'
+import { type JsonSchema, validationError } from '../../../http/schema.ts'
+import { parseChoice, parsePort } from '../../parsing/option-values.ts'
+import type { Options, UncheckedArguments } from '../../parsing/parser.ts'
+import { isUnsignedInteger, UsageError } from '../../parsing/usage.ts'
 
 /** The options whose flags have a parser of their own. */
 export type CustomOption = {

@@ -1,31 +1,31 @@
 import { dirname, resolve } from 'node:path'
-import { currentDirectory } from '../../../../env/disk/absolute-path.js'
-import { readNamedFile, realPath } from '../../../../env/disk/host-files.js'
-import { withoutPlacement } from '../../../embedded/options/placement.js'
-import { profileIn } from '../../../embedded/options/profiles.js'
+import { currentDirectory } from '../../../../env/disk/absolute-path.ts'
+import { readNamedFile, realPath } from '../../../../env/disk/host-files.ts'
+import { withoutPlacement } from '../../../embedded/options/placement.ts'
+import { profileIn } from '../../../embedded/options/profiles.ts'
 import {
   forOneBroker,
   forTests,
   mergeOptions,
   type Project,
   type ProjectOptions,
-} from '../../../embedded/project/project.js'
-import { DEFAULT_REGISTRY_PORT } from '../../discovery/default-address.js'
+} from '../../../embedded/project/project.ts'
+import { DEFAULT_REGISTRY_PORT } from '../../discovery/default-address.ts'
 import {
   type BrokerProject,
   describeIgnoredFiles,
   findEnclosingProject,
   findProjectFile,
-} from '../../discovery/project-discovery.js'
-import type { Environment } from '../../parsing/environment.js'
-import { optionNames } from '../../parsing/options.js'
-import { createRootCommand, parseCommand } from '../../parsing/parser.js'
-import { UsageError } from '../../parsing/usage.js'
-import { printWarning } from '../../terminal/terminal.js'
-import { type CommandOptions, replacesKafka, type StartArguments } from './arguments.js'
-import { checkArguments } from './check-arguments.js'
-import { parseFlags } from './parse-flags.js'
-import { START, START_FLAGS, type StartFlags } from './start-command.js'
+} from '../../discovery/project-discovery.ts'
+import type { Environment } from '../../parsing/environment.ts'
+import { optionNames } from '../../parsing/options.ts'
+import { createRootCommand, parseCommand } from '../../parsing/parser.ts'
+import { UsageError } from '../../parsing/usage.ts'
+import { printWarning } from '../../terminal/terminal.ts'
+import { type CommandOptions, replacesKafka, type StartArguments } from './arguments.ts'
+import { checkArguments } from './check-arguments.ts'
+import { parseFlags } from './parse-flags.ts'
+import { START, START_FLAGS, type StartFlags } from './start-command.ts'
 
 /** Holds the path of a file with a {@link BrokerProject}, whose options replace the project's current files. */
 export const RESTORE_VARIABLE = 'SAMSA_RESTORED_PROJECT'
@@ -50,7 +50,7 @@ export async function resolveStartArguments(
     const projectNote = `it ignores ${path}, like every test broker without --project`
     return { ...(await withClones(given, environment)), projectNote }
   }
-  const { loadProjectWithDigests } = await import('../../../embedded/project/project-file.js')
+  const { loadProjectWithDigests } = await import('../../../embedded/project/project-file.ts')
   const { digests, ...whole } = await loadProjectWithDigests(path)
   const project = adapted(adaptProject(whole), given)
   const origin = {
@@ -113,10 +113,10 @@ async function withClones(
   const { schemaRegistry, seeds, container, port } = options
   if (schemaRegistry !== undefined || seeds.length === 0) return toStartArguments(options)
   if (container) {
-    const { containerRegistryPort } = await import('./container.js')
+    const { containerRegistryPort } = await import('./container.ts')
     if (containerRegistryPort(environment) !== undefined) return toStartArguments(options)
   }
-  const { needsRegistry } = await import('./cloned-schemas.js')
+  const { needsRegistry } = await import('./cloned-schemas.ts')
   if (!seeds.some(needsRegistry)) return toStartArguments(options)
   const isPortFree = port === 0 || isTestBroker(options)
   return toStartArguments({ ...options, schemaRegistry: isPortFree ? { port: 0 } : true })
@@ -222,7 +222,7 @@ async function withoutOverridden(
   if (environment.SAMSA_CONTROL_TOKEN) delete kept.controlToken
   if (given.container || given.brokers !== undefined) delete kept.dockerPort
   if (given.container) {
-    const { containerRegistryPort } = await import('./container.js')
+    const { containerRegistryPort } = await import('./container.ts')
     if (containerRegistryPort(environment) !== undefined) delete kept.schemaRegistry
     if (environment.SAMSA_AS_VERSION) delete kept.asVersion
   }

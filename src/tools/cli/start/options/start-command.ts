@@ -2,15 +2,15 @@ import {
   DEFAULT_HOST,
   DEFAULT_PORT,
   DEFAULT_REGISTRY_PORT,
-} from '../../discovery/default-address.js'
+} from '../../discovery/default-address.ts'
 import {
   type CommandDefinition,
   HELP_OPTION,
   type Options,
   type ParsedArguments,
-} from '../../parsing/parser.js'
-import { LOG_LEVELS } from '../../terminal/log-levels.js'
-import { DECLARED_FLAGS } from './declared-flags.js'
+} from '../../parsing/parser.ts'
+import { LOG_LEVELS } from '../../terminal/log-levels.ts'
+import { DECLARED_FLAGS } from './declared-flags.ts'
 
 export const START_FLAGS = {
   project: {

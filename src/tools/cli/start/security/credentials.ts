@@ -1,15 +1,15 @@
-import { absolutePath } from '../../../../env/disk/absolute-path.js'
-import type { Disk } from '../../../../env/disk/disk.js'
-import { interfaceAddresses, machineName } from '../../../../env/net/host.js'
-import { systemRandom } from '../../../../env/random.js'
-import { advertisedHostName, entriesOf } from '../../../../node/node-properties.js'
-import { parseProperties } from '../../../../protocol/java/properties.js'
-import type { Authority } from '../../../../security/authority/authority.js'
-import { textOf } from '../../../../util/text.js'
-import { BrokerSecurity } from '../../../embedded/nodes/security/broker-security.js'
-import { hasUsers, type StartArguments } from '../options/arguments.js'
-import type { StartConfiguration } from '../options/configuration.js'
-import { type NodeSettings, nodeSettings } from './node-settings.js'
+import { absolutePath } from '../../../../env/disk/absolute-path.ts'
+import type { Disk } from '../../../../env/disk/disk.ts'
+import { interfaceAddresses, machineName } from '../../../../env/net/host.ts'
+import { systemRandom } from '../../../../env/random.ts'
+import { advertisedHostName, entriesOf } from '../../../../node/node-properties.ts'
+import { parseProperties } from '../../../../protocol/java/properties.ts'
+import type { Authority } from '../../../../security/authority/authority.ts'
+import { textOf } from '../../../../util/text.ts'
+import { BrokerSecurity } from '../../../embedded/nodes/security/broker-security.ts'
+import { hasUsers, type StartArguments } from '../options/arguments.ts'
+import type { StartConfiguration } from '../options/configuration.ts'
+import { type NodeSettings, nodeSettings } from './node-settings.ts'
 
 /** These files are generated once and stored in the data directory. */
 export const AUTHORITY_FILE = 'ca.pem'
@@ -110,7 +110,7 @@ async function loadAuthority(
   readStored: (name: string) => string | undefined,
   nowMs: number,
 ): Promise<Authority> {
-  const { Authority } = await import('../../../../security/authority/authority.js')
+  const { Authority } = await import('../../../../security/authority/authority.ts')
   const key = readStored(AUTHORITY_KEY_FILE)
   const certificate = readStored(AUTHORITY_FILE)
   if (key === undefined || certificate === undefined) return Authority.create()

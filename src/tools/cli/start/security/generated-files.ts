@@ -1,21 +1,22 @@
-import { digestOf } from '../../../../env/crypto.js'
-import { DiskError } from '../../../../env/disk/disk.js'
-import { writePrivateFile } from '../../../../env/disk/host-files.js'
-import { NodeDisk } from '../../../../env/disk/node-disk.js'
-import type { Logger } from '../../../../env/logger.js'
-import { parseProperties, propertiesText } from '../../../../protocol/java/properties.js'
-import { DIGESTS_FILE } from '../../../../storage/file-names.js'
+import { digestOf } from '../../../../env/crypto.ts'
+import { DiskError } from '../../../../env/disk/disk.ts'
+import { writePrivateFile } from '../../../../env/disk/host-files.ts'
+import { NodeDisk } from '../../../../env/disk/node-disk.ts'
+import type { Logger } from '../../../../env/logger.ts'
+import { parseProperties, propertiesText } from '../../../../protocol/java/properties.ts'
+import { DIGESTS_FILE } from '../../../../storage/file-names.ts'
 
 /** Writes private files to a directory that can also contain the user's own files. */
 export class GeneratedFiles {
   readonly #disk = new NodeDisk()
   readonly #digests: Map<string, string>
+  readonly directory: string
+  private readonly logger: Logger
 
   /** @param directory an absolute path */
-  constructor(
-    readonly directory: string,
-    private readonly logger: Logger,
-  ) {
+  constructor(directory: string, logger: Logger) {
+    this.directory = directory
+    this.logger = logger
     this.#digests = new Map(parseProperties(this.#read(DIGESTS_FILE)?.toString() ?? ''))
   }
 

@@ -1,5 +1,5 @@
-import { readNamedFile } from '../../../../env/disk/host-files.js'
-import type { LoginFiles } from '../../discovery/started.js'
+import { readNamedFile } from '../../../../env/disk/host-files.ts'
+import type { LoginFiles } from '../../discovery/started.ts'
 
 /** Reads a user's librdkafka settings. An unsecured broker has none. */
 export function readKcatSettings(login: LoginFiles | undefined): Map<string, string> {

@@ -1,8 +1,8 @@
-import { DiskError } from '../../../../env/disk/disk.js'
-import { NodeDisk } from '../../../../env/disk/node-disk.js'
-import { parseAddress } from '../../../../env/net/address-text.js'
-import { createStateDirectory, loginDirectoryName } from '../../discovery/state-directory.js'
-import type { Environment } from '../../parsing/environment.js'
+import { DiskError } from '../../../../env/disk/disk.ts'
+import { NodeDisk } from '../../../../env/disk/node-disk.ts'
+import { parseAddress } from '../../../../env/net/address-text.ts'
+import { createStateDirectory, loginDirectoryName } from '../../discovery/state-directory.ts'
+import type { Environment } from '../../parsing/environment.ts'
 
 /** The locked directory with the client files of an in-memory broker. */
 export interface LoginDirectory {

@@ -1,17 +1,17 @@
-import { propertiesText } from '../../../../protocol/java/properties.js'
-import type { ClientAccess } from '../../../embedded/nodes/security/client-access.js'
+import { propertiesText } from '../../../../protocol/java/properties.ts'
+import type { ClientAccess } from '../../../embedded/nodes/security/client-access.ts'
 import {
   javaSecurity,
   librdkafkaSecurity,
-} from '../../../embedded/nodes/security/client-settings.js'
-import type { LoginFiles } from '../../discovery/started.js'
+} from '../../../embedded/nodes/security/client-settings.ts'
+import type { LoginFiles } from '../../discovery/started.ts'
 import {
   AUTHORITY_FILE,
   AUTHORITY_KEY_FILE,
   type Credentials,
   PASSWORDS_FILE,
-} from './credentials.js'
-import type { GeneratedFiles } from './generated-files.js'
+} from './credentials.ts'
+import type { GeneratedFiles } from './generated-files.ts'
 
 const JOIN_FILE = 'join.properties'
 const TRUSTSTORE_FILE = 'truststore.p12'
@@ -33,7 +33,7 @@ export async function writeCredentials(
   if (generatedPasswords.size > 0) files.write(PASSWORDS_FILE, propertiesText(generatedPasswords))
   if (tls !== undefined) {
     const { key, certificate } = tls.authority
-    const { truststore } = await import('../../../../security/tls/stores/truststore.js')
+    const { truststore } = await import('../../../../security/tls/stores/truststore.ts')
     files.write(AUTHORITY_KEY_FILE, key)
     files.write(AUTHORITY_FILE, certificate)
     files.write(TRUSTSTORE_FILE, truststore(certificate, TRUSTSTORE_PASSWORD))

@@ -1,17 +1,17 @@
-import type { Logger } from '../../../../env/logger.js'
-import { BrokerConfig } from '../../../../metadata/config/broker-config.js'
-import { requiresAuthentication } from '../../../../metadata/config/listener-config.js'
+import type { Logger } from '../../../../env/logger.ts'
+import { BrokerConfig } from '../../../../metadata/config/broker-config.ts'
+import { requiresAuthentication } from '../../../../metadata/config/listener-config.ts'
 import {
   entriesOf,
   listenerName,
   type NodeConfiguration,
-} from '../../../../node/node-properties.js'
-import { jaasText } from '../../../../protocol/java/jaas-text.js'
-import { LOGIN_MODULES } from '../../../../security/sasl/jaas-config.js'
-import type { BrokerSecurity } from '../../../embedded/nodes/security/broker-security.js'
-import { UsageError } from '../../parsing/usage.js'
-import type { StartArguments } from '../options/arguments.js'
-import type { StartConfiguration } from '../options/configuration.js'
+} from '../../../../node/node-properties.ts'
+import { jaasText } from '../../../../protocol/java/jaas-text.ts'
+import { LOGIN_MODULES } from '../../../../security/sasl/jaas-config.ts'
+import type { BrokerSecurity } from '../../../embedded/nodes/security/broker-security.ts'
+import { UsageError } from '../../parsing/usage.ts'
+import type { StartArguments } from '../options/arguments.ts'
+import type { StartConfiguration } from '../options/configuration.ts'
 
 /** The SASL user that nodes authenticate to each other as. */
 const NODE_USER = 'samsa-node'

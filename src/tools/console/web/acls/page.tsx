@@ -1,10 +1,10 @@
 import { useState } from 'preact/hooks'
-import type { AclRow } from '../../acl-search.js'
-import type { AclList } from '../../acls.js'
-import { get, useQuery } from '../api.js'
-import { EmptyState, QueryStatus, Tag } from '../components/display.js'
-import { SearchField } from '../components/form.js'
-import { type Column, Table } from '../components/table.js'
+import type { AclRow } from '../../acl-search.ts'
+import type { AclList } from '../../acls.ts'
+import { get, useQuery } from '../api.ts'
+import { EmptyState, QueryStatus, Tag } from '../components/display.tsx'
+import { SearchField } from '../components/form.tsx'
+import { type Column, Table } from '../components/table.tsx'
 
 const POLL_MS = 3000
 

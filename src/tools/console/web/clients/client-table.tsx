@@ -1,11 +1,11 @@
 import { useState } from 'preact/hooks'
-import { listed } from '../../../../util/format.js'
-import type { ActivityLine } from '../../../diagnostics/diagnosis/activity/model.js'
-import type { ClientSummary } from '../../clients/clients.js'
-import { InlineMarkdown, Tag } from '../components/display.js'
-import { Findings } from '../components/findings.js'
-import { formatAge, formatNumber } from '../components/format.js'
-import { linkTo } from '../location.js'
+import { listed } from '../../../../util/format.ts'
+import type { ActivityLine } from '../../../diagnostics/diagnosis/activity/model.ts'
+import type { ClientSummary } from '../../clients/clients.ts'
+import { InlineMarkdown, Tag } from '../components/display.tsx'
+import { Findings } from '../components/findings.tsx'
+import { formatAge, formatNumber } from '../components/format.ts'
+import { linkTo } from '../location.ts'
 
 /** Kafka Streams puts a UUID in its client ids. Its first group is enough to tell them apart. */
 const UUID_REST = /([\da-f]{8})(?:-[\da-f]{4}){3}-[\da-f]{12}/g

@@ -1,6 +1,6 @@
-import type { ListedFailure } from '../../../diagnostics/diagnosis/checks/failed-requests.js'
-import { Tag } from '../components/display.js'
-import { formatAge, formatNumber } from '../components/format.js'
+import type { ListedFailure } from '../../../diagnostics/diagnosis/checks/failed-requests.ts'
+import { Tag } from '../components/display.tsx'
+import { formatAge, formatNumber } from '../components/format.ts'
 
 export const RecentFailures = ({ failures }: { failures: readonly ListedFailure[] }) =>
   failures.length === 0 ? null : (

@@ -1,13 +1,13 @@
-import { shellQuote } from '../../../../util/shell-quote.js'
-import type { ClientsOverview } from '../../clients/clients.js'
-import { get, useQuery } from '../api.js'
-import { EmptyState, ErrorAlert, InlineMarkdown, Pending } from '../components/display.js'
-import { CaptureGaps } from '../inspector/capture.js'
-import type { PageProps } from '../location.js'
-import { linkTo } from '../location.js'
-import { ClientTable, OtherClients } from './client-table.js'
-import { RecentFailures } from './failures.js'
-import { Notes, Problems } from './problems.js'
+import { shellQuote } from '../../../../util/shell-quote.ts'
+import type { ClientsOverview } from '../../clients/clients.ts'
+import { get, useQuery } from '../api.ts'
+import { EmptyState, ErrorAlert, InlineMarkdown, Pending } from '../components/display.tsx'
+import { CaptureGaps } from '../inspector/capture.tsx'
+import type { PageProps } from '../location.ts'
+import { linkTo } from '../location.ts'
+import { ClientTable, OtherClients } from './client-table.tsx'
+import { RecentFailures } from './failures.tsx'
+import { Notes, Problems } from './problems.tsx'
 
 const POLL_MS = 2000
 

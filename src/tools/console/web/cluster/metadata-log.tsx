@@ -1,12 +1,12 @@
 import { useState } from 'preact/hooks'
-import type { MetadataEntry } from '../../cluster/metadata-log.js'
-import { Pending, PropertyList } from '../components/display.js'
-import { Checkbox, SearchField } from '../components/form.js'
-import { formatTime } from '../components/format.js'
-import { Split } from '../components/split.js'
-import { type Column, Table } from '../components/table.js'
-import { linkTo } from '../location.js'
-import { useMetadataLog } from './use-metadata-log.js'
+import type { MetadataEntry } from '../../cluster/metadata-log.ts'
+import { Pending, PropertyList } from '../components/display.tsx'
+import { Checkbox, SearchField } from '../components/form.tsx'
+import { formatTime } from '../components/format.ts'
+import { Split } from '../components/split.tsx'
+import { type Column, Table } from '../components/table.tsx'
+import { linkTo } from '../location.ts'
+import { useMetadataLog } from './use-metadata-log.ts'
 
 const columns: readonly Column<MetadataEntry>[] = [
   { title: 'Offset', width: '9ch', align: 'right', cell: ({ offset }) => offset },

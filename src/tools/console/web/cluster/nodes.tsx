@@ -1,12 +1,12 @@
-import type { ClusterFault } from '../../cluster/faults.js'
-import type { BrokerView } from '../../cluster/overview.js'
-import type { QuorumReplica, QuorumView } from '../../cluster/quorum.js'
-import type { ClusterState } from '../../cluster/routes.js'
-import { Tag } from '../components/display.js'
-import { formatDuration, formatNumber } from '../components/format.js'
-import { GlossaryText } from '../components/glossary-text.js'
-import { type Column, FitToRows, Table } from '../components/table.js'
-import { NodeState } from '../faults/cluster-faults.js'
+import type { ClusterFault } from '../../cluster/faults.ts'
+import type { BrokerView } from '../../cluster/overview.ts'
+import type { QuorumReplica, QuorumView } from '../../cluster/quorum.ts'
+import type { ClusterState } from '../../cluster/routes.ts'
+import { Tag } from '../components/display.tsx'
+import { formatDuration, formatNumber } from '../components/format.ts'
+import { GlossaryText } from '../components/glossary-text.tsx'
+import { type Column, FitToRows, Table } from '../components/table.tsx'
+import { NodeState } from '../faults/cluster-faults.tsx'
 
 const brokerColumns = (
   faults: readonly ClusterFault[],

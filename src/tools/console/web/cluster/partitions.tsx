@@ -1,11 +1,11 @@
-import type { PartitionQuery, PartitionState } from '../../cluster/overview.js'
-import type { ClusterState } from '../../cluster/routes.js'
-import { Pending } from '../components/display.js'
-import { Checkbox, SearchField } from '../components/form.js'
-import { formatNumber } from '../components/format.js'
-import { ReplicationTag } from '../components/replication-tag.js'
-import { type Column, Table } from '../components/table.js'
-import { linkTo } from '../location.js'
+import type { PartitionQuery, PartitionState } from '../../cluster/overview.ts'
+import type { ClusterState } from '../../cluster/routes.ts'
+import { Pending } from '../components/display.tsx'
+import { Checkbox, SearchField } from '../components/form.tsx'
+import { formatNumber } from '../components/format.ts'
+import { ReplicationTag } from '../components/replication-tag.tsx'
+import { type Column, Table } from '../components/table.tsx'
+import { linkTo } from '../location.ts'
 
 const columns: readonly Column<PartitionState>[] = [
   {

@@ -1,10 +1,10 @@
 import { useState } from 'preact/hooks'
-import type { BrokerView, Setting } from '../../cluster/overview.js'
-import { get, useQuery } from '../api.js'
-import { ConfigValue } from '../components/config-value.js'
-import { QueryStatus, Tag } from '../components/display.js'
-import { SearchField, Select } from '../components/form.js'
-import { type Column, Table } from '../components/table.js'
+import type { BrokerView, Setting } from '../../cluster/overview.ts'
+import { get, useQuery } from '../api.ts'
+import { ConfigValue } from '../components/config-value.tsx'
+import { QueryStatus, Tag } from '../components/display.tsx'
+import { SearchField, Select } from '../components/form.tsx'
+import { type Column, Table } from '../components/table.tsx'
 
 /** Labels for Kafka's config sources. */
 const SOURCES: Readonly<Record<string, string>> = {

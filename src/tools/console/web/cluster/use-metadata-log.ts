@@ -1,6 +1,6 @@
 import { useRef } from 'preact/hooks'
-import type { MetadataEntry, MetadataPage } from '../../cluster/metadata-log.js'
-import { type ApiError, get, useQuery } from '../api.js'
+import type { MetadataEntry, MetadataPage } from '../../cluster/metadata-log.ts'
+import { type ApiError, get, useQuery } from '../api.ts'
 
 const POLL_MS = 1000
 

@@ -1,7 +1,7 @@
 import { type ComponentChildren, createContext } from 'preact'
 import { useContext, useLayoutEffect, useRef, useState } from 'preact/hooks'
-import { Dialog } from './dialog.js'
-import { Form } from './form.js'
+import { Dialog } from './dialog.tsx'
+import { Form } from './form.tsx'
 
 interface ConfirmButtonProps {
   /** Label of the button and of its confirmation, such as `Delete group`. */

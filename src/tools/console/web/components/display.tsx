@@ -1,7 +1,7 @@
 import type { ComponentChildren } from 'preact'
-import { ErrorCode } from '../../../../protocol/errors.js'
-import type { ApiError } from '../api.js'
-import { formatTime } from './format.js'
+import { ErrorCode } from '../../../../protocol/errors.ts'
+import type { ApiError } from '../api.ts'
+import { formatTime } from './format.ts'
 
 /** An empty state that explains what would appear here and how to get it. */
 export const EmptyState = ({

@@ -1,6 +1,6 @@
-import type { Finding } from '../../../diagnostics/diagnosis/rules/finding.js'
-import { linkTo } from '../location.js'
-import { InlineMarkdown } from './display.js'
+import type { Finding } from '../../../diagnostics/diagnosis/rules/finding.ts'
+import { linkTo } from '../location.ts'
+import { InlineMarkdown } from './display.tsx'
 
 const PLACES: Readonly<Record<string, (name?: string, part?: string) => string>> = {
   cluster: () => 'Partitions',

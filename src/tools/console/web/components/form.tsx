@@ -1,7 +1,7 @@
 import type { ComponentChildren, TargetedEvent } from 'preact'
 import { useEffect, useId, useLayoutEffect, useRef, useState } from 'preact/hooks'
-import { OUTCOME_UNKNOWN, OVERDUE_MS, useAction } from '../api.js'
-import { ErrorAlert } from './display.js'
+import { OUTCOME_UNKNOWN, OVERDUE_MS, useAction } from '../api.ts'
+import { ErrorAlert } from './display.tsx'
 
 interface FieldProps {
   readonly label: string

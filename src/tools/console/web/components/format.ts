@@ -1,4 +1,4 @@
-import { plural } from '../../../../util/format.js'
+import { plural } from '../../../../util/format.ts'
 
 const two = (n: number): string => String(n).padStart(2, '0')
 

@@ -1,5 +1,5 @@
-import { terms } from '../../../protocol-reference/terms.js'
-import { linkTo } from '../location.js'
+import { terms } from '../../../protocol-reference/terms.ts'
+import { linkTo } from '../location.ts'
 
 /** Longest first, so that `consumer group` takes precedence over `consumer`. */
 const NAMES = Object.keys(terms).sort((a, b) => b.length - a.length)

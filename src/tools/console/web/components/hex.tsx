@@ -1,5 +1,5 @@
 import { useMemo, useState } from 'preact/hooks'
-import { Scroller } from './scroller.js'
+import { Scroller } from './scroller.tsx'
 
 /** Minimum width for 16 bytes per row. Narrower views show 8. */
 const WIDE_PX = 520

@@ -1,6 +1,6 @@
 import { useMemo, useState } from 'preact/hooks'
-import { JsonError, type JsonMember, type JsonNode, parseJsonTree } from '../../../../util/json.js'
-import { readableJson } from '../../../../util/json-escapes.js'
+import { JsonError, type JsonMember, type JsonNode, parseJsonTree } from '../../../../util/json.ts'
+import { readableJson } from '../../../../util/json-escapes.ts'
 
 /** Number of members of an object or array shown until the user expands it. */
 const INITIAL_MEMBERS = 200

@@ -1,5 +1,5 @@
-import { isBelowMinIsr, isUnderReplicated, type ReplicaSet } from '../../replication.js'
-import { Tag } from './display.js'
+import { isBelowMinIsr, isUnderReplicated, type ReplicaSet } from '../../replication.ts'
+import { Tag } from './display.tsx'
 
 interface ReplicationTagProps extends ReplicaSet {
   /** -1 if there is none. */

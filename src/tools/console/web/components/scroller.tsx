@@ -1,7 +1,7 @@
 import type { ComponentChildren, HTMLAttributes } from 'preact'
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks'
-import { formatCount } from './format.js'
-import { type Extent, lastTop, scrolledHeight, scrolledTo, topAfter } from './scroll-position.js'
+import { formatCount } from './format.ts'
+import { type Extent, lastTop, scrolledHeight, scrolledTo, topAfter } from './scroll-position.ts'
 
 /** Delay after the last scroll event before `scrollTop` is synchronized with the rows. */
 const SETTLE_MS = 150

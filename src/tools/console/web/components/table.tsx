@@ -1,7 +1,7 @@
 import type { ComponentChildren, CSSProperties, TargetedKeyboardEvent } from 'preact'
 import { useId, useRef, useState } from 'preact/hooks'
-import { Scroller } from './scroller.js'
-import { nextSort, type Sort, type SortKey, sortedIndexes } from './sorting.js'
+import { Scroller } from './scroller.tsx'
+import { nextSort, type Sort, type SortKey, sortedIndexes } from './sorting.ts'
 
 export const ROW_HEIGHT = 24
 

@@ -1,8 +1,8 @@
 import { useState } from 'preact/hooks'
-import type { DiagramState } from '../../diagram/model.js'
-import { formatDuration } from '../components/format.js'
-import { Tabs } from '../components/tabs.js'
-import type { PartProps } from './details.js'
+import type { DiagramState } from '../../diagram/model.ts'
+import { formatDuration } from '../components/format.ts'
+import { Tabs } from '../components/tabs.tsx'
+import type { PartProps } from './details.tsx'
 
 interface ActivityProps extends PartProps {
   /** Unless it is 0, events are numbered instead of timed, and those up to this Unix time in ms are dimmed. */

@@ -1,9 +1,9 @@
 import { useLayoutEffect, useRef, useState } from 'preact/hooks'
-import { groupBy } from '../../../../util/group-by.js'
-import { anchorOf, type DiagramRequest, type DiagramState } from '../../diagram/model.js'
-import { type Box, type Curve, headOf, placeLabel, routeBetween } from './curves.js'
-import type { PartProps } from './details.js'
-import { useWidth } from './use-width.js'
+import { groupBy } from '../../../../util/group-by.ts'
+import { anchorOf, type DiagramRequest, type DiagramState } from '../../diagram/model.ts'
+import { type Box, type Curve, headOf, placeLabel, routeBetween } from './curves.ts'
+import type { PartProps } from './details.tsx'
+import { useWidth } from './use-width.ts'
 
 /** Time in ms of the cluster's clock for which a completed request is drawn. */
 const VISIBLE_MS = 2500

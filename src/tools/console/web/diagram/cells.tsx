@@ -1,5 +1,5 @@
 import type { ComponentChildren } from 'preact'
-import { compactedOffsets, type DiagramRecord, type DiagramReplica } from '../../diagram/model.js'
+import { compactedOffsets, type DiagramRecord, type DiagramReplica } from '../../diagram/model.ts'
 
 /** Width in px of one offset, as `--cell` in the style sheet. */
 export const CELL_WIDTH = 26

@@ -1,4 +1,4 @@
-import { partitionName, type TopicPartition } from '../../../../protocol/topic-partition.js'
+import { partitionName, type TopicPartition } from '../../../../protocol/topic-partition.ts'
 import {
   anchorOf,
   type DiagramClient,
@@ -9,12 +9,12 @@ import {
   isDown,
   isReachable,
   type QuorumRole,
-} from '../../diagram/model.js'
-import { Tag } from '../components/display.js'
-import { Arrows } from './arrows.js'
-import type { PartProps } from './details.js'
-import { Name } from './name.js'
-import { nodeName } from './node-dialog.js'
+} from '../../diagram/model.ts'
+import { Tag } from '../components/display.tsx'
+import { Arrows } from './arrows.tsx'
+import type { PartProps } from './details.tsx'
+import { Name } from './name.tsx'
+import { nodeName } from './node-dialog.tsx'
 
 const MAX_MEMBERS = 8
 const MAX_CHIPS = 6

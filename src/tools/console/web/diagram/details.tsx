@@ -1,19 +1,19 @@
 import { useState } from 'preact/hooks'
-import { partitionName } from '../../../../protocol/topic-partition.js'
-import type { ExchangeDetail } from '../../../capture/views.js'
+import { partitionName } from '../../../../protocol/topic-partition.ts'
+import type { ExchangeDetail } from '../../../capture/views.ts'
 import type {
   DiagramNode,
   DiagramPartition,
   DiagramRecord,
   DiagramRequest,
   DiagramState,
-} from '../../diagram/model.js'
-import type { ExplainedBatch } from '../../log-files/batches.js'
-import { get, useQuery } from '../api.js'
-import { Dialog } from '../components/dialog.js'
-import { ErrorAlert, Pending } from '../components/display.js'
-import { ExchangeView } from '../inspector/details.js'
-import { FrameView } from '../inspector/frame.js'
+} from '../../diagram/model.ts'
+import type { ExplainedBatch } from '../../log-files/batches.ts'
+import { get, useQuery } from '../api.ts'
+import { Dialog } from '../components/dialog.tsx'
+import { ErrorAlert, Pending } from '../components/display.tsx'
+import { ExchangeView } from '../inspector/details.tsx'
+import { FrameView } from '../inspector/frame.tsx'
 
 /** Poll interval in ms while a response is pending. */
 const POLL_MS = 500

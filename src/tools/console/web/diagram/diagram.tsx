@@ -1,13 +1,13 @@
 import { useEffect, useState } from 'preact/hooks'
-import type { DiagramState } from '../../diagram/model.js'
-import { get, useAction, useQuery } from '../api.js'
-import { ErrorAlert, QueryStatus } from '../components/display.js'
-import { Activity } from './activity.js'
-import { ClusterMap } from './cluster-map.js'
-import { BytesDialog, type Selected } from './details.js'
-import { Legend } from './legend.js'
-import { Logs } from './logs.js'
-import { NodeDialog } from './node-dialog.js'
+import type { DiagramState } from '../../diagram/model.ts'
+import { get, useAction, useQuery } from '../api.ts'
+import { ErrorAlert, QueryStatus } from '../components/display.tsx'
+import { Activity } from './activity.tsx'
+import { ClusterMap } from './cluster-map.tsx'
+import { BytesDialog, type Selected } from './details.tsx'
+import { Legend } from './legend.tsx'
+import { Logs } from './logs.tsx'
+import { NodeDialog } from './node-dialog.tsx'
 
 const POLL_MS = 300
 const HIDDEN_POLL_MS = 10_000

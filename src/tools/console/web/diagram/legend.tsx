@@ -1,4 +1,4 @@
-import { compactedOffsets, type DiagramRecord, type DiagramState } from '../../diagram/model.js'
+import { compactedOffsets, type DiagramRecord, type DiagramState } from '../../diagram/model.ts'
 
 /** Explains the symbols that the current picture uses. */
 export function Legend({ state: { partitions, groups } }: { state: DiagramState }) {

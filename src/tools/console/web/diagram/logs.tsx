@@ -1,5 +1,5 @@
 import { useRef } from 'preact/hooks'
-import { partitionName } from '../../../../protocol/topic-partition.js'
+import { partitionName } from '../../../../protocol/topic-partition.ts'
 import {
   type DiagramGroup,
   type DiagramPartition,
@@ -9,10 +9,10 @@ import {
   isSamePartition,
   leaderOf,
   TAIL_OFFSETS,
-} from '../../diagram/model.js'
-import { replicationFactor } from '../../replication.js'
-import { Tag } from '../components/display.js'
-import { ReplicationTag } from '../components/replication-tag.js'
+} from '../../diagram/model.ts'
+import { replicationFactor } from '../../replication.ts'
+import { Tag } from '../components/display.tsx'
+import { ReplicationTag } from '../components/replication-tag.tsx'
 import {
   CELL_WIDTH,
   Cells,
@@ -21,10 +21,10 @@ import {
   Mark,
   type OffsetWindow,
   type Replication,
-} from './cells.js'
-import type { PartProps } from './details.js'
-import { Name } from './name.js'
-import { useWidth } from './use-width.js'
+} from './cells.tsx'
+import type { PartProps } from './details.tsx'
+import { Name } from './name.tsx'
+import { useWidth } from './use-width.ts'
 
 /** Width in px of a row without its cells and its end offset. */
 const MARGIN_WIDTH = 166

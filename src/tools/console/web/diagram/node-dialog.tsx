@@ -1,6 +1,6 @@
-import type { DiagramNode, DiagramState } from '../../diagram/model.js'
-import { post } from '../api.js'
-import { Dialog } from '../components/dialog.js'
+import type { DiagramNode, DiagramState } from '../../diagram/model.ts'
+import { post } from '../api.ts'
+import { Dialog } from '../components/dialog.tsx'
 
 type Action = readonly [label: string, effect: string, run: () => Promise<unknown>]
 

@@ -1,7 +1,7 @@
 import { useState } from 'preact/hooks'
-import { Form, TextField } from '../components/form.js'
-import { linkTo, navigate, type PageProps } from '../location.js'
-import { Diagram } from './diagram.js'
+import { Form, TextField } from '../components/form.tsx'
+import { linkTo, navigate, type PageProps } from '../location.ts'
+import { Diagram } from './diagram.tsx'
 
 export function DiagramPage({ place }: PageProps) {
   const { topics = '' } = place.query

@@ -1,12 +1,12 @@
 import { useState } from 'preact/hooks'
-import { parseFraction, parseMilliseconds } from '../../../../util/input-values.js'
-import type { ClusterFault } from '../../cluster/faults.js'
-import { get, post, useAction, useQuery } from '../api.js'
-import { ConfirmButton } from '../components/confirm-button.js'
-import { ErrorAlert, Pending } from '../components/display.js'
-import { Form, Select, TextField } from '../components/form.js'
-import { linkTo } from '../location.js'
-import { NodeState } from './cluster-faults.js'
+import { parseFraction, parseMilliseconds } from '../../../../util/input-values.ts'
+import type { ClusterFault } from '../../cluster/faults.ts'
+import { get, post, useAction, useQuery } from '../api.ts'
+import { ConfirmButton } from '../components/confirm-button.tsx'
+import { ErrorAlert, Pending } from '../components/display.tsx'
+import { Form, Select, TextField } from '../components/form.tsx'
+import { linkTo } from '../location.ts'
+import { NodeState } from './cluster-faults.tsx'
 
 const POLL_MS = 1000
 

@@ -1,6 +1,6 @@
-import type { ClusterFault } from '../../cluster/faults.js'
-import { Tag } from '../components/display.js'
-import { linkTo } from '../location.js'
+import type { ClusterFault } from '../../cluster/faults.ts'
+import { Tag } from '../components/display.tsx'
+import { linkTo } from '../location.ts'
 
 interface FaultsProps {
   readonly faults: readonly ClusterFault[]

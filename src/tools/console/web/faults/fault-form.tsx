@@ -1,8 +1,8 @@
 import { useState } from 'preact/hooks'
-import { post } from '../api.js'
-import { Form, Select, TextField } from '../components/form.js'
-import type { Fault } from './kinds.js'
-import { type FaultField, FIELDS, type FieldName, fieldsOf, KINDS, type KindName } from './kinds.js'
+import { post } from '../api.ts'
+import { Form, Select, TextField } from '../components/form.tsx'
+import type { Fault } from './kinds.ts'
+import { type FaultField, FIELDS, type FieldName, fieldsOf, KINDS, type KindName } from './kinds.ts'
 
 const KIND_NAMES = Object.keys(KINDS) as KindName[]
 const kindOptions = KIND_NAMES.map((name) => [name, KINDS[name].title] as const)

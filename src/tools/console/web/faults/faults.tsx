@@ -1,12 +1,12 @@
 import { useRef, useState } from 'preact/hooks'
-import { get, request, useAction, useQuery } from '../api.js'
-import { ErrorAlert, QueryStatus } from '../components/display.js'
-import { formatNumber } from '../components/format.js'
-import { type Column, FitToRows, Table } from '../components/table.js'
-import { EXCLUDE_NODES } from '../inspector/filter.js'
-import { FaultForm } from './fault-form.js'
-import { type Fault, KINDS } from './kinds.js'
-import { FaultPresets } from './presets.js'
+import { get, request, useAction, useQuery } from '../api.ts'
+import { ErrorAlert, QueryStatus } from '../components/display.tsx'
+import { formatNumber } from '../components/format.ts'
+import { type Column, FitToRows, Table } from '../components/table.tsx'
+import { EXCLUDE_NODES } from '../inspector/filter.ts'
+import { FaultForm } from './fault-form.tsx'
+import { type Fault, KINDS } from './kinds.ts'
+import { FaultPresets } from './presets.tsx'
 
 const POLL_MS = 1000
 const NAMES_POLL_MS = 3000

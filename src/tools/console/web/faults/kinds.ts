@@ -1,6 +1,6 @@
-import { ApiKey } from '../../../../protocol/api-keys.js'
-import { ErrorCode } from '../../../../protocol/errors.js'
-import { parseFraction, parseInteger, parseMilliseconds } from '../../../../util/input-values.js'
+import { ApiKey } from '../../../../protocol/api-keys.ts'
+import { ErrorCode } from '../../../../protocol/errors.ts'
+import { parseFraction, parseInteger, parseMilliseconds } from '../../../../util/input-values.ts'
 
 /** An input of the fault form. */
 export interface FaultField {

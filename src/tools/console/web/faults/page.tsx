@@ -1,10 +1,10 @@
-import { Tabs } from '../components/tabs.js'
-import type { PageProps } from '../location.js'
-import { linkTo, navigate } from '../location.js'
-import { BrokersView } from './brokers.js'
-import { FaultsView } from './faults.js'
-import { TestDataView } from './test-data.js'
-import { TimeView } from './time.js'
+import { Tabs } from '../components/tabs.tsx'
+import type { PageProps } from '../location.ts'
+import { linkTo, navigate } from '../location.ts'
+import { BrokersView } from './brokers.tsx'
+import { FaultsView } from './faults.tsx'
+import { TestDataView } from './test-data.tsx'
+import { TimeView } from './time.tsx'
 
 const VIEWS = {
   faults: ['Faults', FaultsView],

@@ -1,9 +1,9 @@
 import { useState } from 'preact/hooks'
-import { post, useAction } from '../api.js'
-import { ConfirmButton } from '../components/confirm-button.js'
-import { ErrorAlert } from '../components/display.js'
-import { Select } from '../components/form.js'
-import type { Fault } from './kinds.js'
+import { post, useAction } from '../api.ts'
+import { ConfirmButton } from '../components/confirm-button.tsx'
+import { ErrorAlert } from '../components/display.tsx'
+import { Select } from '../components/form.tsx'
+import type { Fault } from './kinds.ts'
 
 const PRESETS: readonly (readonly [text: string, fault: Readonly<Record<string, unknown>>])[] = [
   [

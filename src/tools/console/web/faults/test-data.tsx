@@ -1,10 +1,10 @@
 import { useState } from 'preact/hooks'
-import { get, post, request, useAction, useQuery } from '../api.js'
-import { ConfirmButton } from '../components/confirm-button.js'
-import { ErrorAlert, QueryStatus } from '../components/display.js'
-import { Form, TextField } from '../components/form.js'
-import { formatCount } from '../components/format.js'
-import { mayBeWritten } from '../topics/use-messages.js'
+import { get, post, request, useAction, useQuery } from '../api.ts'
+import { ConfirmButton } from '../components/confirm-button.tsx'
+import { ErrorAlert, QueryStatus } from '../components/display.tsx'
+import { Form, TextField } from '../components/form.tsx'
+import { formatCount } from '../components/format.ts'
+import { mayBeWritten } from '../topics/use-messages.ts'
 
 interface Snapshot {
   readonly id: string

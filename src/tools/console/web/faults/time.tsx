@@ -1,9 +1,9 @@
 import { useState } from 'preact/hooks'
-import { parseMilliseconds } from '../../../../util/input-values.js'
-import { get, post, useAction, useQuery } from '../api.js'
-import { useConfirmation } from '../components/confirm-button.js'
-import { ErrorAlert, Pending } from '../components/display.js'
-import { Form, TextField } from '../components/form.js'
+import { parseMilliseconds } from '../../../../util/input-values.ts'
+import { get, post, useAction, useQuery } from '../api.ts'
+import { useConfirmation } from '../components/confirm-button.tsx'
+import { ErrorAlert, Pending } from '../components/display.tsx'
+import { Form, TextField } from '../components/form.tsx'
 
 const POLL_MS = 1000
 const STEPS = ['10s', '1m', '10m', '1h', '1d', '7d']

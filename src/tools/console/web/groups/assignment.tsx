@@ -1,11 +1,11 @@
-import type { GroupMemberView } from '../../../admin/views.js'
+import type { GroupMemberView } from '../../../admin/views.ts'
 import type {
   GroupDetail,
   ReadPartition,
-} from '../../../diagnostics/diagnosis/evidence/group-detail.js'
-import { request } from '../api.js'
-import { ConfirmButton } from '../components/confirm-button.js'
-import { formatNumber } from '../components/format.js'
+} from '../../../diagnostics/diagnosis/evidence/group-detail.ts'
+import { request } from '../api.ts'
+import { ConfirmButton } from '../components/confirm-button.tsx'
+import { formatNumber } from '../components/format.ts'
 
 /** Shows the partition assignment: one row per member, one box per partition. */
 export function Assignment({ group, reload }: { group: GroupDetail; reload: () => void }) {

@@ -1,6 +1,6 @@
-import type { ExplainedLag } from '../../groups/lag-routes.js'
-import { get, useQuery } from '../api.js'
-import { InlineMarkdown } from '../components/display.js'
+import type { ExplainedLag } from '../../groups/lag-routes.ts'
+import { get, useQuery } from '../api.ts'
+import { InlineMarkdown } from '../components/display.tsx'
 
 /** Each request samples records, and the rates change only every few seconds. */
 const POLL_MS = 5000

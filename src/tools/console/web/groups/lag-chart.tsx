@@ -1,6 +1,6 @@
-import { plural } from '../../../../util/format.js'
-import type { LagPoint } from '../../../diagnostics/diagnosis/evidence/lag-history.js'
-import { formatDuration, formatNumber } from '../components/format.js'
+import { plural } from '../../../../util/format.ts'
+import type { LagPoint } from '../../../diagnostics/diagnosis/evidence/lag-history.ts'
+import { formatDuration, formatNumber } from '../components/format.ts'
 
 const WIDTH = 300
 const HEIGHT = 40

@@ -1,13 +1,13 @@
 import { useState } from 'preact/hooks'
-import type { GroupSummary, GroupsOverview } from '../../groups/overview.js'
-import { get, useQuery } from '../api.js'
-import { EmptyState, InlineMarkdown, QueryStatus } from '../components/display.js'
-import { SearchField } from '../components/form.js'
-import { formatNumber } from '../components/format.js'
-import { GlossaryText } from '../components/glossary-text.js'
-import { type Column, Table } from '../components/table.js'
-import { linkTo, navigate } from '../location.js'
-import { GroupState } from './state.js'
+import type { GroupSummary, GroupsOverview } from '../../groups/overview.ts'
+import { get, useQuery } from '../api.ts'
+import { EmptyState, InlineMarkdown, QueryStatus } from '../components/display.tsx'
+import { SearchField } from '../components/form.tsx'
+import { formatNumber } from '../components/format.ts'
+import { GlossaryText } from '../components/glossary-text.tsx'
+import { type Column, Table } from '../components/table.tsx'
+import { linkTo, navigate } from '../location.ts'
+import { GroupState } from './state.tsx'
 
 const POLL_MS = 2000
 

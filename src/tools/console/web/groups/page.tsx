@@ -1,6 +1,6 @@
-import type { PageProps } from '../location.js'
-import { GroupView } from './group.js'
-import { GroupList } from './list.js'
+import type { PageProps } from '../location.ts'
+import { GroupView } from './group.tsx'
+import { GroupList } from './list.tsx'
 
 export function GroupsPage({ place }: PageProps) {
   const [groupId, tab] = place.path

@@ -1,13 +1,13 @@
 import type {
   GroupDetail,
   ReadPartition,
-} from '../../../diagnostics/diagnosis/evidence/group-detail.js'
-import { partitionLag } from '../../../diagnostics/diagnosis/evidence/group-lag.js'
-import { Tag } from '../components/display.js'
-import { formatNumber } from '../components/format.js'
-import { type Column, Table } from '../components/table.js'
-import { linkTo } from '../location.js'
-import { hasPartition } from './assignment.js'
+} from '../../../diagnostics/diagnosis/evidence/group-detail.ts'
+import { partitionLag } from '../../../diagnostics/diagnosis/evidence/group-lag.ts'
+import { Tag } from '../components/display.tsx'
+import { formatNumber } from '../components/format.ts'
+import { type Column, Table } from '../components/table.tsx'
+import { linkTo } from '../location.ts'
+import { hasPartition } from './assignment.tsx'
 
 const NONE = '–'
 

@@ -1,11 +1,11 @@
 import { useState } from 'preact/hooks'
-import type { CaptureGap } from '../../../capture/exchange.js'
-import type { Rebalance } from '../../../diagnostics/diagnosis/evidence/rebalance.js'
-import { get, useQuery } from '../api.js'
-import { EmptyState, Pending } from '../components/display.js'
-import { formatDuration, formatTime } from '../components/format.js'
-import { CaptureGaps } from '../inspector/capture.js'
-import { Sequence } from './sequence.js'
+import type { CaptureGap } from '../../../capture/exchange.ts'
+import type { Rebalance } from '../../../diagnostics/diagnosis/evidence/rebalance.ts'
+import { get, useQuery } from '../api.ts'
+import { EmptyState, Pending } from '../components/display.tsx'
+import { formatDuration, formatTime } from '../components/format.ts'
+import { CaptureGaps } from '../inspector/capture.tsx'
+import { Sequence } from './sequence.tsx'
 
 const POLL_MS = 1000
 

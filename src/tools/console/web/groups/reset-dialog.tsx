@@ -1,14 +1,14 @@
 import { useState } from 'preact/hooks'
-import { parseInteger, parsePartitions } from '../../../../util/input-values.js'
-import type { GroupDetail } from '../../../diagnostics/diagnosis/evidence/group-detail.js'
-import { parseTime } from '../../../record-io/values/position-text.js'
-import type { ResetPlan, ResetStep } from '../../groups/reset.js'
-import { type ApiError, post, postQuery, useQuestion } from '../api.js'
-import { Dialog } from '../components/dialog.js'
-import { Form, Select, TextField } from '../components/form.js'
-import { formatTimestamp, formatZone } from '../components/format.js'
+import { parseInteger, parsePartitions } from '../../../../util/input-values.ts'
+import type { GroupDetail } from '../../../diagnostics/diagnosis/evidence/group-detail.ts'
+import { parseTime } from '../../../record-io/values/position-text.ts'
+import type { ResetPlan, ResetStep } from '../../groups/reset.ts'
+import { type ApiError, post, postQuery, useQuestion } from '../api.ts'
+import { Dialog } from '../components/dialog.tsx'
+import { Form, Select, TextField } from '../components/form.tsx'
+import { formatTimestamp, formatZone } from '../components/format.ts'
 
-import { Warnings } from '../topics/warnings.js'
+import { Warnings } from '../topics/warnings.tsx'
 
 const TARGETS = [
   ['earliest', 'Earliest offset'],

@@ -1,6 +1,6 @@
-import type { Arrow, Rebalance } from '../../../diagnostics/diagnosis/evidence/rebalance.js'
-import { formatDuration } from '../components/format.js'
-import { linkTo } from '../location.js'
+import type { Arrow, Rebalance } from '../../../diagnostics/diagnosis/evidence/rebalance.ts'
+import { formatDuration } from '../components/format.ts'
+import { linkTo } from '../location.ts'
 
 /** Gaps between two arrows of at least this length are labelled. */
 const PAUSE_MS = 1000

@@ -1,9 +1,9 @@
-import type { GroupDetail } from '../../../diagnostics/diagnosis/evidence/group-detail.js'
-import type { ShareRecordRow } from '../../groups/share-records.js'
-import { get, useQuery } from '../api.js'
-import { EmptyState, Pending, Tag, type Tone } from '../components/display.js'
-import { type Column, Table } from '../components/table.js'
-import { linkTo } from '../location.js'
+import type { GroupDetail } from '../../../diagnostics/diagnosis/evidence/group-detail.ts'
+import type { ShareRecordRow } from '../../groups/share-records.ts'
+import { get, useQuery } from '../api.ts'
+import { EmptyState, Pending, Tag, type Tone } from '../components/display.tsx'
+import { type Column, Table } from '../components/table.tsx'
+import { linkTo } from '../location.ts'
 
 const POLL_MS = 1000
 const TONES: Readonly<Record<ShareRecordRow['state'], Tone>> = {

@@ -1,4 +1,4 @@
-import { Tag, type Tone } from '../components/display.js'
+import { Tag, type Tone } from '../components/display.tsx'
 
 const TONES: Readonly<Record<string, Tone>> = {
   Stable: 'good',

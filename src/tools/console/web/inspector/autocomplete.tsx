@@ -1,5 +1,5 @@
 import { useId, useState } from 'preact/hooks'
-import type { Suggestion } from './filter.js'
+import type { Suggestion } from './filter.ts'
 
 interface AutocompleteFieldProps {
   readonly label: string

@@ -1,4 +1,4 @@
-import type { FieldView, Range } from '../../reference/views.js'
+import type { FieldView, Range } from '../../reference/views.ts'
 
 export type Json = null | boolean | number | string | readonly Json[] | JsonObject
 export interface JsonObject {

@@ -1,7 +1,7 @@
 import { useEffect } from 'preact/hooks'
-import type { CaptureGap, Evictions } from '../../../capture/exchange.js'
-import { get } from '../api.js'
-import { formatTime } from '../components/format.js'
+import type { CaptureGap, Evictions } from '../../../capture/exchange.ts'
+import { get } from '../api.ts'
+import { formatTime } from '../components/format.ts'
 
 const KEEP_ALIVE_MS = 10_000
 const MAX_LISTED_GAPS = 3

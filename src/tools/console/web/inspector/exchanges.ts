@@ -1,7 +1,7 @@
 import { useEffect, useRef, useState } from 'preact/hooks'
-import type { ExchangeSummary } from '../../../capture/views.js'
-import type { ExchangeList } from '../../capture/routes.js'
-import { type ApiError, get, useFeed } from '../api.js'
+import type { ExchangeSummary } from '../../../capture/views.ts'
+import type { ExchangeList } from '../../capture/routes.ts'
+import { type ApiError, get, useFeed } from '../api.ts'
 
 /** Maximum rows per poll. Any excess is skipped. */
 const NEW_ROWS = 500

@@ -1,8 +1,8 @@
-import type { DataReference } from '../../../protocol-reference/types.js'
-import type { ApiView, FieldView, Range } from '../../reference/views.js'
-import { get, useQuery } from '../api.js'
-import { InlineMarkdown } from '../components/display.js'
-import type { Node } from './tree.js'
+import type { DataReference } from '../../../protocol-reference/types.ts'
+import type { ApiView, FieldView, Range } from '../../reference/views.ts'
+import { get, useQuery } from '../api.ts'
+import { InlineMarkdown } from '../components/display.tsx'
+import type { Node } from './tree.ts'
 
 interface FieldHelpProps {
   readonly node: Node

@@ -1,8 +1,8 @@
 import { useEffect, useId, useMemo, useState } from 'preact/hooks'
-import { formatCount } from '../components/format.js'
-import { Scroller } from '../components/scroller.js'
-import { rowAfterKey } from '../components/table.js'
-import { type FieldTree, type Node, previewOf, visibleNodes } from './tree.js'
+import { formatCount } from '../components/format.ts'
+import { Scroller } from '../components/scroller.tsx'
+import { rowAfterKey } from '../components/table.tsx'
+import { type FieldTree, type Node, previewOf, visibleNodes } from './tree.ts'
 
 const ROW_HEIGHT = 20
 const INDENT_PX = 14

@@ -1,7 +1,7 @@
 import { useMemo } from 'preact/hooks'
-import type { ExchangeSummary } from '../../../capture/views.js'
-import type { ApiSummary } from '../../reference/views.js'
-import { get, useQuery } from '../api.js'
+import type { ExchangeSummary } from '../../../capture/views.ts'
+import type { ApiSummary } from '../../reference/views.ts'
+import { get, useQuery } from '../api.ts'
 
 /** Number of recent exchanges to collect values from. */
 const MAX_SCANNED = 2000

@@ -1,6 +1,6 @@
-import { getFile, useAction } from '../api.js'
-import { ErrorAlert } from '../components/display.js'
-import { saveFile } from '../topics/files.js'
+import { getFile, useAction } from '../api.ts'
+import { ErrorAlert } from '../components/display.tsx'
+import { saveFile } from '../topics/files.ts'
 
 /** Downloads the matching exchanges. A plain link would not reach the playground's cluster. */
 export function SaveButton(query: { filter: string; file: string | undefined }) {

@@ -1,10 +1,10 @@
 import type { ComponentChildren } from 'preact'
 import { useEffect } from 'preact/hooks'
-import type { ExchangeSummary } from '../../../capture/views.js'
-import { InlineMarkdown } from '../components/display.js'
-import { formatNumber, formatTime } from '../components/format.js'
-import { type Column, Table } from '../components/table.js'
-import type { Exchanges } from './exchanges.js'
+import type { ExchangeSummary } from '../../../capture/views.ts'
+import { InlineMarkdown } from '../components/display.tsx'
+import { formatNumber, formatTime } from '../components/format.ts'
+import { type Column, Table } from '../components/table.tsx'
+import type { Exchanges } from './exchanges.ts'
 
 const columns: readonly Column<ExchangeSummary>[] = [
   { title: 'Time', width: '21ch', from: 900, cell: ({ atMs }) => formatTime(atMs) },

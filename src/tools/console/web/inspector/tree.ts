@@ -1,4 +1,4 @@
-import type { Part } from '../../../capture/explain/explain.js'
+import type { Part } from '../../../capture/explain/explain.ts'
 
 /** The bytes that node offsets refer to: the message itself, or a decompressed part of it. */
 export interface Run {

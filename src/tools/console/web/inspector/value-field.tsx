@@ -1,6 +1,6 @@
-import type { FieldView } from '../../reference/views.js'
-import { InlineMarkdown } from '../components/display.js'
-import { Checkbox, TextField } from '../components/form.js'
+import type { FieldView } from '../../reference/views.ts'
+import { InlineMarkdown } from '../components/display.tsx'
+import { Checkbox, TextField } from '../components/form.tsx'
 import {
   emptyElement,
   emptyValue,
@@ -9,7 +9,7 @@ import {
   type Json,
   type JsonObject,
   parseFieldValue,
-} from './body.js'
+} from './body.ts'
 
 interface FieldsProps {
   readonly fields: readonly FieldView[]

@@ -1,13 +1,13 @@
 import { useState } from 'preact/hooks'
-import type { FileSection } from '../../log-files/file-sections.js'
-import type { FileView } from '../../log-files/log-files.js'
-import { get, useQuery } from '../api.js'
-import { Pending } from '../components/display.js'
-import { Select } from '../components/form.js'
-import { formatBytes } from '../components/format.js'
-import { Split } from '../components/split.js'
-import { type Column, Table } from '../components/table.js'
-import { FrameView } from '../inspector/frame.js'
+import type { FileSection } from '../../log-files/file-sections.ts'
+import type { FileView } from '../../log-files/log-files.ts'
+import { get, useQuery } from '../api.ts'
+import { Pending } from '../components/display.tsx'
+import { Select } from '../components/form.tsx'
+import { formatBytes } from '../components/format.ts'
+import { Split } from '../components/split.tsx'
+import { type Column, Table } from '../components/table.tsx'
+import { FrameView } from '../inspector/frame.tsx'
 
 const columns: readonly Column<FileView>[] = [
   {

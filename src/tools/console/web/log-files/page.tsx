@@ -1,13 +1,13 @@
 import { useState } from 'preact/hooks'
-import type { DirectoryView, LogView } from '../../log-files/log-files.js'
-import { get, useQuery } from '../api.js'
-import { EmptyState, Pending, QueryStatus, Tag } from '../components/display.js'
-import { SearchField } from '../components/form.js'
-import { formatBytes } from '../components/format.js'
-import { type Column, Table } from '../components/table.js'
-import type { PageProps } from '../location.js'
-import { linkTo } from '../location.js'
-import { LogPage } from './log.js'
+import type { DirectoryView, LogView } from '../../log-files/log-files.ts'
+import { get, useQuery } from '../api.ts'
+import { EmptyState, Pending, QueryStatus, Tag } from '../components/display.tsx'
+import { SearchField } from '../components/form.tsx'
+import { formatBytes } from '../components/format.ts'
+import { type Column, Table } from '../components/table.tsx'
+import type { PageProps } from '../location.ts'
+import { linkTo } from '../location.ts'
+import { LogPage } from './log.tsx'
 
 const POLL_MS = 3000
 

@@ -1,12 +1,12 @@
 import type { ComponentChildren } from 'preact'
 import { useEffect, useRef, useState } from 'preact/hooks'
-import type { BatchDetail, BatchPage, BatchView } from '../../log-files/batches.js'
-import { type ApiError, get, toApiError, useQuery } from '../api.js'
-import { Pending, Tag } from '../components/display.js'
-import { formatBytes, formatTimestamp } from '../components/format.js'
-import { Split } from '../components/split.js'
-import { type Column, Table } from '../components/table.js'
-import { FrameView } from '../inspector/frame.js'
+import type { BatchDetail, BatchPage, BatchView } from '../../log-files/batches.ts'
+import { type ApiError, get, toApiError, useQuery } from '../api.ts'
+import { Pending, Tag } from '../components/display.tsx'
+import { formatBytes, formatTimestamp } from '../components/format.ts'
+import { Split } from '../components/split.tsx'
+import { type Column, Table } from '../components/table.tsx'
+import { FrameView } from '../inspector/frame.tsx'
 
 const columns: readonly Column<BatchView>[] = [
   { title: 'Position', width: '11ch', align: 'right', cell: ({ position }) => position },

@@ -1,10 +1,10 @@
-import type { ApiView, FieldView, MessageView } from '../../reference/views.js'
-import { get, useQuery } from '../api.js'
-import { InlineMarkdown, Pending, Tag } from '../components/display.js'
-import { Select } from '../components/form.js'
-import { GlossaryText } from '../components/glossary-text.js'
-import { linkTo, navigate } from '../location.js'
-import { ApiExample } from './example.js'
+import type { ApiView, FieldView, MessageView } from '../../reference/views.ts'
+import { get, useQuery } from '../api.ts'
+import { InlineMarkdown, Pending, Tag } from '../components/display.tsx'
+import { Select } from '../components/form.tsx'
+import { GlossaryText } from '../components/glossary-text.tsx'
+import { linkTo, navigate } from '../location.ts'
+import { ApiExample } from './example.tsx'
 
 /** Shows the fields of one API version (default: the latest). */
 export function ApiPage({ name, version }: { name: string; version: number | undefined }) {

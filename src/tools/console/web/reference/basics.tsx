@@ -1,9 +1,9 @@
 import { useEffect, useRef } from 'preact/hooks'
-import type { Conversation } from '../../../protocol-reference/conversations.js'
-import { get, useQuery } from '../api.js'
-import { InlineMarkdown, Pending } from '../components/display.js'
-import { GlossaryText } from '../components/glossary-text.js'
-import { linkTo } from '../location.js'
+import type { Conversation } from '../../../protocol-reference/conversations.ts'
+import { get, useQuery } from '../api.ts'
+import { InlineMarkdown, Pending } from '../components/display.tsx'
+import { GlossaryText } from '../components/glossary-text.tsx'
+import { linkTo } from '../location.ts'
 
 /** Lists the request sequences of common client operations. */
 export function RequestFlows() {

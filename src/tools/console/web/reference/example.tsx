@@ -1,9 +1,9 @@
 import { useState } from 'preact/hooks'
-import type { ExampleView } from '../../reference/views.js'
-import { get, useQuery } from '../api.js'
-import { Tabs } from '../components/tabs.js'
-import { FrameView } from '../inspector/frame.js'
-import { linkTo } from '../location.js'
+import type { ExampleView } from '../../reference/views.ts'
+import { get, useQuery } from '../api.ts'
+import { Tabs } from '../components/tabs.tsx'
+import { FrameView } from '../inspector/frame.tsx'
+import { linkTo } from '../location.ts'
 
 const hexOf = (base64: string): string =>
   [...atob(base64)].map((byte) => byte.charCodeAt(0).toString(16).padStart(2, '0')).join('')

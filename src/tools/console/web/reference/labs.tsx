@@ -1,5 +1,5 @@
-import { labLink } from '../api.js'
-import { CopyButton } from '../components/copy.js'
+import { labLink } from '../api.ts'
+import { CopyButton } from '../components/copy.tsx'
 
 /** The labs in reading order. The build derives them from the course, whose steps the page does not bundle. */
 declare const SAMSA_LABS: readonly { name: string; title: string; runsInBrowser: boolean }[]

@@ -1,7 +1,7 @@
-import type { Rule, RuleChapter } from '../../../protocol-reference/types.js'
-import { get, useQuery } from '../api.js'
-import { InlineMarkdown, Pending, Tag } from '../components/display.js'
-import { linkTo } from '../location.js'
+import type { Rule, RuleChapter } from '../../../protocol-reference/types.ts'
+import { get, useQuery } from '../api.ts'
+import { InlineMarkdown, Pending, Tag } from '../components/display.tsx'
+import { linkTo } from '../location.ts'
 
 /** Lists the rules that contain every search word. A complete title selects only that rule. */
 export function Rules({ search }: { search: string }) {

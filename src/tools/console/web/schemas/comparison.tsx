@@ -1,6 +1,6 @@
 import { useState } from 'preact/hooks'
-import type { DiffChunk, SchemaComparison } from '../../schemas/comparison.js'
-import { formatCount } from '../components/format.js'
+import type { DiffChunk, SchemaComparison } from '../../schemas/comparison.ts'
+import { formatCount } from '../components/format.ts'
 
 /** Number of context lines around a change. */
 const CONTEXT = 3

@@ -1,5 +1,5 @@
-import { post } from '../api.js'
-import { ConfirmButton } from '../components/confirm-button.js'
+import { post } from '../api.ts'
+import { ConfirmButton } from '../components/confirm-button.tsx'
 
 interface DeleteButtonProps {
   readonly subject: string

@@ -1,6 +1,6 @@
-import type { PageProps } from '../location.js'
-import { SubjectList } from './subject-list.js'
-import { SubjectView } from './subject-view.js'
+import type { PageProps } from '../location.ts'
+import { SubjectList } from './subject-list.tsx'
+import { SubjectView } from './subject-view.tsx'
 
 /** Handles `#/schemas` and `#/schemas/orders-value?version=3&since=2`. */
 export function SchemasPage({ place }: PageProps) {

@@ -1,12 +1,12 @@
 import { useState } from 'preact/hooks'
-import type { SchemaType } from '../../../schema-registry/model.js'
-import type { CompatibilityVerdict } from '../../../schema-registry/registry.js'
-import type { SchemaDetail } from '../../schemas/routes.js'
-import { ApiError, post, postQuery, toApiError, useQuery } from '../api.js'
-import { Dialog } from '../components/dialog.js'
-import { ErrorAlert, Pending } from '../components/display.js'
-import { Form, Select, TextField } from '../components/form.js'
-import { linkTo, navigate } from '../location.js'
+import type { SchemaType } from '../../../schema-registry/model.ts'
+import type { CompatibilityVerdict } from '../../../schema-registry/registry.ts'
+import type { SchemaDetail } from '../../schemas/routes.ts'
+import { ApiError, post, postQuery, toApiError, useQuery } from '../api.ts'
+import { Dialog } from '../components/dialog.tsx'
+import { ErrorAlert, Pending } from '../components/display.tsx'
+import { Form, Select, TextField } from '../components/form.tsx'
+import { linkTo, navigate } from '../location.ts'
 
 const TYPES = [
   ['AVRO', 'Avro'],

@@ -1,12 +1,12 @@
 import { useState } from 'preact/hooks'
-import type { SubjectOverview, SubjectsOverview } from '../../schemas/overview.js'
-import { get, useQuery } from '../api.js'
-import { EmptyState, QueryStatus, Tag } from '../components/display.js'
-import { SearchField } from '../components/form.js'
-import { formatNumber, formatTimestamp } from '../components/format.js'
-import { type Column, Table } from '../components/table.js'
-import { linkTo, navigate } from '../location.js'
-import { RegisterButton } from './register.js'
+import type { SubjectOverview, SubjectsOverview } from '../../schemas/overview.ts'
+import { get, useQuery } from '../api.ts'
+import { EmptyState, QueryStatus, Tag } from '../components/display.tsx'
+import { SearchField } from '../components/form.tsx'
+import { formatNumber, formatTimestamp } from '../components/format.ts'
+import { type Column, Table } from '../components/table.tsx'
+import { linkTo, navigate } from '../location.ts'
+import { RegisterButton } from './register.tsx'
 
 const POLL_MS = 3000
 

@@ -1,8 +1,8 @@
-import { DeserializerSelects } from '../topics/deserializer-selects.js'
-import { FilterForm } from '../topics/filter-form.js'
-import { ColumnForm } from '../topics/record-columns.js'
-import { ViewOptions } from '../topics/view-options.js'
-import type { SearchForm } from './use-search-form.js'
+import { DeserializerSelects } from '../topics/deserializer-selects.tsx'
+import { FilterForm } from '../topics/filter-form.tsx'
+import { ColumnForm } from '../topics/record-columns.tsx'
+import { ViewOptions } from '../topics/view-options.tsx'
+import type { SearchForm } from './use-search-form.ts'
 
 /** The filter row of the topic list. */
 export function SearchFilter({ form }: { form: SearchForm }) {

@@ -1,12 +1,12 @@
 // Links to a record, and from its key and headers to the search for them in all topics.
 
-import type { DisplayBytes } from '../../../record-io/display/display-bytes.js'
-import type { Condition } from '../../../record-io/display/record-filter.js'
-import { binaryText, innerTexts } from '../../../record-io/display/record-texts.js'
-import { linkTo } from '../location.js'
-import { rawBytes } from '../topics/preview.js'
-import { filterQuery } from '../topics/view-link.js'
-import type { RecordLocation } from './search-results.js'
+import type { DisplayBytes } from '../../../record-io/display/display-bytes.ts'
+import type { Condition } from '../../../record-io/display/record-filter.ts'
+import { binaryText, innerTexts } from '../../../record-io/display/record-texts.ts'
+import { linkTo } from '../location.ts'
+import { rawBytes } from '../topics/preview.tsx'
+import { filterQuery } from '../topics/view-link.ts'
+import type { RecordLocation } from './search-results.ts'
 
 /** Maximum characters of the text in a link. */
 const MAX_TEXT_LENGTH = 1000

@@ -1,13 +1,13 @@
-import { groupBy } from '../../../../util/group-by.js'
+import { groupBy } from '../../../../util/group-by.ts'
 import {
   mergeUntested,
   NO_UNTESTED,
   type UntestedRecords,
   untestedWarnings,
-} from '../../../record-io/display/untested-records.js'
-import type { SearchedTopics } from '../../search/routes.js'
-import type { SearchCursor, SearchPage } from '../../search/search-step.js'
-import type { MatchedRow } from '../../topics/message-page.js'
+} from '../../../record-io/display/untested-records.ts'
+import type { SearchedTopics } from '../../search/routes.ts'
+import type { SearchCursor, SearchPage } from '../../search/search-step.ts'
+import type { MatchedRow } from '../../topics/message-page.ts'
 
 export interface SearchRow extends MatchedRow {
   readonly topic: string
@@ -37,12 +37,13 @@ export class SearchResults {
   readonly #untested = new Map<string, UntestedRecords>()
   readonly #mismatches = new Map<string, string>()
   readonly #lookups = new Map<string, boolean>()
+  readonly selection: SearchedTopics
+  /** Unix time in ms. Records produced later may be missing. */
+  readonly startedAtMs: number
 
-  constructor(
-    readonly selection: SearchedTopics,
-    /** Unix time in ms. Records produced later may be missing. */
-    readonly startedAtMs: number,
-  ) {
+  constructor(selection: SearchedTopics, startedAtMs: number) {
+    this.selection = selection
+    this.startedAtMs = startedAtMs
     this.#cursors = selection.topics.map((topic) => ({ topic }))
   }
 

@@ -1,9 +1,9 @@
-import type { Condition } from '../../../record-io/display/record-filter.js'
-import { Tag } from '../components/display.js'
-import { formatCount, formatNumber, formatTime } from '../components/format.js'
-import { linkTo } from '../location.js'
-import type { SearchResults, TopicWarning } from './search-results.js'
-import type { Search } from './use-search.js'
+import type { Condition } from '../../../record-io/display/record-filter.ts'
+import { Tag } from '../components/display.tsx'
+import { formatCount, formatNumber, formatTime } from '../components/format.ts'
+import { linkTo } from '../location.ts'
+import type { SearchResults, TopicWarning } from './search-results.ts'
+import type { Search } from './use-search.ts'
 
 /** Maximum number of warnings in the list. */
 const MAX_WARNINGS = 100

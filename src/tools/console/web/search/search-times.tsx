@@ -1,8 +1,8 @@
 import { useState } from 'preact/hooks'
-import type { TimeRange } from '../../../cluster-client/consumer/time-range.js'
-import { Form, TextField } from '../components/form.js'
-import { parseLimit, timeRange } from '../topics/parse-position.js'
-import { limitText } from '../topics/time-range.js'
+import type { TimeRange } from '../../../cluster-client/consumer/time-range.ts'
+import { Form, TextField } from '../components/form.tsx'
+import { parseLimit, timeRange } from '../topics/parse-position.ts'
+import { limitText } from '../topics/time-range.tsx'
 
 interface SearchTimesProps {
   readonly times: TimeRange

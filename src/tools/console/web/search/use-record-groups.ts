@@ -1,6 +1,6 @@
-import type { GroupsResponse, RecordGroups } from '../../search/routes.js'
-import { type ApiError, postQuery, useQuery } from '../api.js'
-import { type RecordLocation, recordId } from './search-results.js'
+import type { GroupsResponse, RecordGroups } from '../../search/routes.ts'
+import { type ApiError, postQuery, useQuery } from '../api.ts'
+import { type RecordLocation, recordId } from './search-results.ts'
 
 const POLL_MS = 2000
 

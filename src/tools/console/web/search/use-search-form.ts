@@ -1,7 +1,7 @@
 import { useState } from 'preact/hooks'
-import { type ConsoleLocation, linkTo } from '../location.js'
-import { filterQuery, linkedView, useReplacedLink } from '../topics/view-link.js'
-import type { RecordLocation } from './search-results.js'
+import { type ConsoleLocation, linkTo } from '../location.ts'
+import { filterQuery, linkedView, useReplacedLink } from '../topics/view-link.ts'
+import type { RecordLocation } from './search-results.ts'
 
 export type SearchForm = ReturnType<typeof useSearchForm>
 

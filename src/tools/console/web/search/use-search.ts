@@ -1,13 +1,13 @@
 import { useEffect, useRef, useState } from 'preact/hooks'
-import type { TimeRange } from '../../../cluster-client/consumer/time-range.js'
-import type { Condition } from '../../../record-io/display/record-filter.js'
-import type { SearchedTopics } from '../../search/routes.js'
-import type { SearchPage } from '../../search/search-step.js'
-import type { RecordColumn } from '../../topics/columns.js'
-import type { Deserializers } from '../../topics/standard-deserializers.js'
-import { type ApiError, get, postQuery, toApiError } from '../api.js'
-import { SEARCH_MS } from '../topics/use-messages.js'
-import { SearchResults } from './search-results.js'
+import type { TimeRange } from '../../../cluster-client/consumer/time-range.ts'
+import type { Condition } from '../../../record-io/display/record-filter.ts'
+import type { SearchedTopics } from '../../search/routes.ts'
+import type { SearchPage } from '../../search/search-step.ts'
+import type { RecordColumn } from '../../topics/columns.ts'
+import type { Deserializers } from '../../topics/standard-deserializers.ts'
+import { type ApiError, get, postQuery, toApiError } from '../api.ts'
+import { SEARCH_MS } from '../topics/use-messages.ts'
+import { SearchResults } from './search-results.ts'
 
 export interface SearchQuery {
   /** A part of the topics' names, or a pattern. */

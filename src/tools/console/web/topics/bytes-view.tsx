@@ -1,12 +1,12 @@
 import { useState } from 'preact/hooks'
-import type { DecodedData } from '../../../schema-registry/decoding/decoder.js'
-import type { DeserializedBytes } from '../../topics/deserializers.js'
-import { CopyButton } from '../components/copy.js'
-import { formatBytes } from '../components/format.js'
-import { HexView } from '../components/hex.js'
-import { JsonView } from '../components/json-view.js'
-import { linkTo } from '../location.js'
-import { rawBytes } from './preview.js'
+import type { DecodedData } from '../../../schema-registry/decoding/decoder.ts'
+import type { DeserializedBytes } from '../../topics/deserializers.ts'
+import { CopyButton } from '../components/copy.tsx'
+import { formatBytes } from '../components/format.ts'
+import { HexView } from '../components/hex.tsx'
+import { JsonView } from '../components/json-view.tsx'
+import { linkTo } from '../location.ts'
+import { rawBytes } from './preview.tsx'
 
 const FORMS = { json: 'JSON', text: 'Text', bytes: 'Hex' } as const
 type Form = keyof typeof FORMS

@@ -1,11 +1,11 @@
 import { useState } from 'preact/hooks'
-import type { TopicConfig, TopicDetail } from '../../topics/topic-views.js'
-import { post, toApiError } from '../api.js'
-import { ConfigValue } from '../components/config-value.js'
-import { Dialog } from '../components/dialog.js'
-import { Tag } from '../components/display.js'
-import { Form, SearchField, TextField } from '../components/form.js'
-import { type Column, Table } from '../components/table.js'
+import type { TopicConfig, TopicDetail } from '../../topics/topic-views.ts'
+import { post, toApiError } from '../api.ts'
+import { ConfigValue } from '../components/config-value.tsx'
+import { Dialog } from '../components/dialog.tsx'
+import { Tag } from '../components/display.tsx'
+import { Form, SearchField, TextField } from '../components/form.tsx'
+import { type Column, Table } from '../components/table.tsx'
 
 /** Labels for Kafka's config sources. */
 const SOURCES: Readonly<Record<string, string>> = {

@@ -1,9 +1,9 @@
 import { useState } from 'preact/hooks'
-import { parseOptionalInteger } from '../../../../util/input-values.js'
-import { post } from '../api.js'
-import { Dialog } from '../components/dialog.js'
-import { Checkbox, Form, TextField } from '../components/form.js'
-import { linkTo, navigate } from '../location.js'
+import { parseOptionalInteger } from '../../../../util/input-values.ts'
+import { post } from '../api.ts'
+import { Dialog } from '../components/dialog.tsx'
+import { Checkbox, Form, TextField } from '../components/form.tsx'
+import { linkTo, navigate } from '../location.ts'
 
 export function CreateTopic({ onClose }: { onClose: () => void }) {
   const [name, setName] = useState('')

@@ -2,8 +2,8 @@ import {
   DESERIALIZERS,
   type Deserializer,
   type Deserializers,
-} from '../../topics/standard-deserializers.js'
-import { Select } from '../components/form.js'
+} from '../../topics/standard-deserializers.ts'
+import { Select } from '../components/form.tsx'
 
 const PARTS = [
   ['key', 'Key'],

@@ -1,4 +1,4 @@
-import { type LineChunk, lineChunks, textChunks } from '../../../../util/text.js'
+import { type LineChunk, lineChunks, textChunks } from '../../../../util/text.ts'
 
 /** Starts a browser download. */
 export function saveFile(name: string, parts: readonly BlobPart[]): void {

@@ -1,7 +1,7 @@
 import type { ComponentChildren } from 'preact'
 import { useEffect, useState } from 'preact/hooks'
-import type { Condition } from '../../../record-io/display/record-filter.js'
-import { SearchField, Select, TextField } from '../components/form.js'
+import type { Condition } from '../../../record-io/display/record-filter.ts'
+import { SearchField, Select, TextField } from '../components/form.tsx'
 
 const PLACES = [
   ['any', 'Anywhere'],

@@ -1,11 +1,11 @@
-import type { TopicGroup, TopicGroups } from '../../groups/overview.js'
-import { get, useQuery } from '../api.js'
-import { EmptyState, ErrorAlert, Pending } from '../components/display.js'
-import { formatCount, formatNumber } from '../components/format.js'
-import { type Column, Table } from '../components/table.js'
-import { GroupState } from '../groups/state.js'
-import { linkTo } from '../location.js'
-import { pathOf } from './use-messages.js'
+import type { TopicGroup, TopicGroups } from '../../groups/overview.ts'
+import { get, useQuery } from '../api.ts'
+import { EmptyState, ErrorAlert, Pending } from '../components/display.tsx'
+import { formatCount, formatNumber } from '../components/format.ts'
+import { type Column, Table } from '../components/table.tsx'
+import { GroupState } from '../groups/state.tsx'
+import { linkTo } from '../location.ts'
+import { pathOf } from './use-messages.ts'
 
 const POLL_MS = 3000
 

@@ -1,27 +1,27 @@
 import { useState } from 'preact/hooks'
-import type { LineChunk } from '../../../../util/text.js'
+import type { LineChunk } from '../../../../util/text.ts'
 import {
   flagOf,
   OPTION_VALUES,
   ROW_OPTIONS,
   type RowOptions,
   withoutTabs,
-} from '../../../record-io/read/row-options.js'
-import type { Shown } from '../../../record-io/write/import-preview.js'
+} from '../../../record-io/read/row-options.ts'
+import type { Shown } from '../../../record-io/write/import-preview.ts'
 import type {
   CheckedFile,
   FileResult,
   ImportResult,
   UnclearFile,
-} from '../../topics/import-route.js'
-import { ApiError, post, postQuery, toApiError, useQuestion } from '../api.js'
-import { Dialog } from '../components/dialog.js'
-import { Checkbox, Form, Select, TextField } from '../components/form.js'
-import { formatCount, formatNumber } from '../components/format.js'
-import { base64Of, linesOf } from './files.js'
-import { ResumeField } from './resume-field.js'
-import { mayBeWritten, pathOf } from './use-messages.js'
-import { Warnings } from './warnings.js'
+} from '../../topics/import-route.ts'
+import { ApiError, post, postQuery, toApiError, useQuestion } from '../api.ts'
+import { Dialog } from '../components/dialog.tsx'
+import { Checkbox, Form, Select, TextField } from '../components/form.tsx'
+import { formatCount, formatNumber } from '../components/format.ts'
+import { base64Of, linesOf } from './files.ts'
+import { ResumeField } from './resume-field.tsx'
+import { mayBeWritten, pathOf } from './use-messages.ts'
+import { Warnings } from './warnings.tsx'
 
 /** The largest file whose Base64 fits in one request. */
 const MAX_FILE_MIB = 10

@@ -1,10 +1,10 @@
 // The view of the latest value of each key.
 
-import type { LatestValues } from '../../topics/latest-values.js'
-import { postQuery, useQuery } from '../api.js'
-import { formatCount, formatTime } from '../components/format.js'
-import { pathOf, type Selection } from './use-messages.js'
-import { Warnings } from './warnings.js'
+import type { LatestValues } from '../../topics/latest-values.ts'
+import { postQuery, useQuery } from '../api.ts'
+import { formatCount, formatTime } from '../components/format.ts'
+import { pathOf, type Selection } from './use-messages.ts'
+import { Warnings } from './warnings.tsx'
 
 type Source = Pick<Selection, 'topic' | 'partition' | 'floor' | 'times'>
 /** Selects no record, so that the table cannot show or export superseded values while the keys are read. */

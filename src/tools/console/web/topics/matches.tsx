@@ -1,7 +1,7 @@
-import { readableExcerpt } from '../../../../util/json-escapes.js'
-import type { Condition } from '../../../record-io/display/record-filter.js'
-import type { RecordMatch } from '../../../record-io/display/record-matches.js'
-import { inOneLine } from './preview.js'
+import { readableExcerpt } from '../../../../util/json-escapes.ts'
+import type { Condition } from '../../../record-io/display/record-filter.ts'
+import type { RecordMatch } from '../../../record-io/display/record-matches.ts'
+import { inOneLine } from './preview.tsx'
 
 /** Characters shown before a match. A column is too narrow for the whole excerpt. */
 const CONTEXT_LENGTH = 8

@@ -2,9 +2,9 @@ import {
   mergeUntested,
   NO_UNTESTED,
   untestedWarnings,
-} from '../../../record-io/display/untested-records.js'
-import type { MatchedRow, MessagePage } from '../../topics/message-page.js'
-import type { Offsets, Position } from '../../topics/positions.js'
+} from '../../../record-io/display/untested-records.ts'
+import type { MatchedRow, MessagePage } from '../../topics/message-page.ts'
+import type { Offsets, Position } from '../../topics/positions.ts'
 
 export type Direction = 'before' | 'after'
 export type LoadPage = (at: Position, direction: Direction) => Promise<MessagePage>
@@ -39,13 +39,16 @@ export class MessageWindow {
   #mismatch: string | undefined
   readonly #pageWarnings = new Set<string>()
   readonly #lookups = new Map<string, boolean>()
+  private readonly load: LoadPage
+  private readonly isFiltered: boolean
+  /** Called when the rows change, or with the error when a request fails. */
+  private readonly changed: (error?: unknown) => void
 
-  constructor(
-    private readonly load: LoadPage,
-    private readonly isFiltered: boolean,
-    /** Called when the rows change, or with the error when a request fails. */
-    private readonly changed: (error?: unknown) => void,
-  ) {}
+  constructor(load: LoadPage, isFiltered: boolean, changed: (error?: unknown) => void) {
+    this.load = load
+    this.isFiltered = isFiltered
+    this.changed = changed
+  }
 
   get isBusy(): boolean {
     return this.#isLoading || this.#isFilling

@@ -1,6 +1,6 @@
-import type { PageProps } from '../location.js'
-import { TopicView } from './topic-view.js'
-import { TopicsOverview } from './topics-overview.js'
+import type { PageProps } from '../location.ts'
+import { TopicView } from './topic-view.tsx'
+import { TopicsOverview } from './topics-overview.tsx'
 
 /** Handles `#/topics`, `#/topics/orders` and `#/topics/orders/partitions`. */
 export function TopicsPage({ place, about }: PageProps) {

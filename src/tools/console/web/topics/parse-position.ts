@@ -1,8 +1,8 @@
 // Converts the fields for a position and a time range with the commands' parsers.
 
-import type { TimeRange } from '../../../cluster-client/consumer/time-range.js'
-import * as typed from '../../../record-io/values/position-text.js'
-import type { Position } from '../../topics/positions.js'
+import type { TimeRange } from '../../../cluster-client/consumer/time-range.ts'
+import * as typed from '../../../record-io/values/position-text.ts'
+import type { Position } from '../../topics/positions.ts'
 
 /** Reads a number that resembles a Unix timestamp as one. @throws TypeError */
 export function parsePosition(text: string, nowMs: number): Position {

@@ -1,9 +1,9 @@
 import { useEffect, useState } from 'preact/hooks'
-import type { TimeRange } from '../../../cluster-client/consumer/time-range.js'
-import { Form, TextField } from '../components/form.js'
-import { parseLimit, parsePosition, timeRange } from './parse-position.js'
-import { limitText } from './time-range.js'
-import type { Start } from './use-messages.js'
+import type { TimeRange } from '../../../cluster-client/consumer/time-range.ts'
+import { Form, TextField } from '../components/form.tsx'
+import { parseLimit, parsePosition, timeRange } from './parse-position.ts'
+import { limitText } from './time-range.tsx'
+import type { Start } from './use-messages.ts'
 
 export const NEWEST: Start = { at: { edge: 'newest' }, direction: 'before' }
 const OLDEST: Start = { at: { edge: 'oldest' }, direction: 'after' }

@@ -1,8 +1,8 @@
-import { readableJson } from '../../../../util/json-escapes.js'
-import type { DisplayBytes } from '../../../record-io/display/display-bytes.js'
-import { binaryText } from '../../../record-io/display/record-texts.js'
-import type { DeserializedBytes } from '../../topics/deserializers.js'
-import { Tag } from '../components/display.js'
+import { readableJson } from '../../../../util/json-escapes.ts'
+import type { DisplayBytes } from '../../../record-io/display/display-bytes.ts'
+import { binaryText } from '../../../record-io/display/record-texts.ts'
+import type { DeserializedBytes } from '../../topics/deserializers.ts'
+import { Tag } from '../components/display.tsx'
 
 const PREVIEW_BYTES = 32
 

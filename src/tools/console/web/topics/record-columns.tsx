@@ -1,11 +1,11 @@
 // The fields and headers that the user adds to a table of records.
 
 import { useState } from 'preact/hooks'
-import type { RecordColumn } from '../../topics/columns.js'
-import type { MatchedRow } from '../../topics/message-page.js'
-import { Select, TextField } from '../components/form.js'
-import type { Column } from '../components/table.js'
-import { inOneLine } from './preview.js'
+import type { RecordColumn } from '../../topics/columns.ts'
+import type { MatchedRow } from '../../topics/message-page.ts'
+import { Select, TextField } from '../components/form.tsx'
+import type { Column } from '../components/table.tsx'
+import { inOneLine } from './preview.tsx'
 
 const PLACES = [
   ['json', 'JSON field'],

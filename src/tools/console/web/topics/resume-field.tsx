@@ -1,4 +1,4 @@
-import { TextField } from '../components/form.js'
+import { TextField } from '../components/form.tsx'
 
 interface ResumeProps {
   readonly value: string

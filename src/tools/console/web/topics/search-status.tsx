@@ -1,5 +1,5 @@
-import { formatCount, formatNumber } from '../components/format.js'
-import type { Direction, MessageWindow } from './message-window.js'
+import { formatCount, formatNumber } from '../components/format.ts'
+import type { Direction, MessageWindow } from './message-window.ts'
 
 interface SearchStatusProps {
   readonly run: MessageWindow

@@ -1,5 +1,5 @@
-import { shellQuote } from '../../../../util/shell-quote.js'
-import type { DisplayBytes } from '../../../record-io/display/display-bytes.js'
+import { shellQuote } from '../../../../util/shell-quote.ts'
+import type { DisplayBytes } from '../../../record-io/display/display-bytes.ts'
 
 /** The record that a snippet reproduces. */
 export interface SnippetRecord {

@@ -1,5 +1,5 @@
-import type { TimeRange } from '../../../cluster-client/consumer/time-range.js'
-import { formatCount, formatTimestamp } from '../components/format.js'
+import type { TimeRange } from '../../../cluster-client/consumer/time-range.ts'
+import { formatCount, formatTimestamp } from '../components/format.ts'
 
 /** Formats the start or the end of a range, without seconds and milliseconds that are zero. */
 const formatLimit = (timeMs: number): string =>

@@ -12,12 +12,12 @@ import {
   type TopicReader,
   type TopicWriter,
   writerDetails,
-} from '../../../diagnostics/diagnosis/topic-clients/model.js'
-import type { TopicClientsOverview, TopicClientsRow } from '../../topics/client-routes.js'
-import { type ApiError, get, useQuery } from '../api.js'
-import type { Column } from '../components/table.js'
-import { linkTo } from '../location.js'
-import { pathOf } from './use-messages.js'
+} from '../../../diagnostics/diagnosis/topic-clients/model.ts'
+import type { TopicClientsOverview, TopicClientsRow } from '../../topics/client-routes.ts'
+import { type ApiError, get, useQuery } from '../api.ts'
+import type { Column } from '../components/table.tsx'
+import { linkTo } from '../location.ts'
+import { pathOf } from './use-messages.ts'
 
 const POLL_MS = 3000
 /** Maximum number of writers, and of readers, on a topic's page. */

@@ -1,13 +1,13 @@
 import { useState } from 'preact/hooks'
-import { hasInternalName } from '../../../cluster-client/topic-selection.js'
-import type { topicsOverview } from '../../topics/topic-views.js'
-import { get, useQuery } from '../api.js'
-import { EmptyState, QueryStatus, Tag } from '../components/display.js'
-import { formatBytes, formatCount, formatNumber } from '../components/format.js'
-import { GlossaryText } from '../components/glossary-text.js'
-import { type Column, Table } from '../components/table.js'
-import { linkTo, navigate } from '../location.js'
-import { useClientColumns } from './topic-clients.js'
+import { hasInternalName } from '../../../cluster-client/topic-selection.ts'
+import type { topicsOverview } from '../../topics/topic-views.ts'
+import { get, useQuery } from '../api.ts'
+import { EmptyState, QueryStatus, Tag } from '../components/display.tsx'
+import { formatBytes, formatCount, formatNumber } from '../components/format.ts'
+import { GlossaryText } from '../components/glossary-text.tsx'
+import { type Column, Table } from '../components/table.tsx'
+import { linkTo, navigate } from '../location.ts'
+import { useClientColumns } from './topic-clients.tsx'
 
 type Overview = Awaited<ReturnType<typeof topicsOverview>>
 type Topic = Overview['topics'][number]

@@ -1,12 +1,12 @@
 // The view options of a topic's records.
 
 import { useState } from 'preact/hooks'
-import { Checkbox, TextField } from '../components/form.js'
-import type { ConsoleLocation } from '../location.js'
-import { DeserializerSelects } from './deserializer-selects.js'
-import { ColumnForm } from './record-columns.js'
-import type { LinkedView } from './view-link.js'
-import { ViewOptions } from './view-options.js'
+import { Checkbox, TextField } from '../components/form.tsx'
+import type { ConsoleLocation } from '../location.ts'
+import { DeserializerSelects } from './deserializer-selects.tsx'
+import { ColumnForm } from './record-columns.tsx'
+import type { LinkedView } from './view-link.ts'
+import { ViewOptions } from './view-options.tsx'
 
 export function useViewOptions({ query }: ConsoleLocation, linked: LinkedView) {
   const [last, setLast] = useState(query.last ?? '')

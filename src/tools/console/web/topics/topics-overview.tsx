@@ -1,12 +1,12 @@
 import { useState } from 'preact/hooks'
-import { SearchField } from '../components/form.js'
-import type { ConsoleLocation } from '../location.js'
-import { RecordSearch } from '../search/record-search.js'
-import { SearchFilter } from '../search/search-filter.js'
-import { SearchTimes } from '../search/search-times.js'
-import { useSearchForm } from '../search/use-search-form.js'
-import { CreateTopic } from './create-topic.js'
-import { TopicList } from './topic-list.js'
+import { SearchField } from '../components/form.tsx'
+import type { ConsoleLocation } from '../location.ts'
+import { RecordSearch } from '../search/record-search.tsx'
+import { SearchFilter } from '../search/search-filter.tsx'
+import { SearchTimes } from '../search/search-times.tsx'
+import { useSearchForm } from '../search/use-search-form.ts'
+import { CreateTopic } from './create-topic.tsx'
+import { TopicList } from './topic-list.tsx'
 
 /** Lists the topics or, with a filter, their matching records. */
 export function TopicsOverview({ place, kafka }: { place: ConsoleLocation; kafka: string }) {

@@ -4,18 +4,18 @@ import {
   NO_UNTESTED,
   type UntestedRecords,
   untestedWarnings,
-} from '../../../record-io/display/untested-records.js'
-import type { Offsets } from '../../topics/positions.js'
-import { postQuery } from '../api.js'
-import { Dialog } from '../components/dialog.js'
-import { Form } from '../components/form.js'
-import { formatBytes, formatCount } from '../components/format.js'
-import { saveFile } from './files.js'
-import { Import } from './import.js'
-import { Resend } from './resend.js'
-import { lateWarnings, TimeRangeNote } from './time-range.js'
-import { bodyOf, isSearch, pathOf, type Selection } from './use-messages.js'
-import { Warnings } from './warnings.js'
+} from '../../../record-io/display/untested-records.ts'
+import type { Offsets } from '../../topics/positions.ts'
+import { postQuery } from '../api.ts'
+import { Dialog } from '../components/dialog.tsx'
+import { Form } from '../components/form.tsx'
+import { formatBytes, formatCount } from '../components/format.ts'
+import { saveFile } from './files.ts'
+import { Import } from './import.tsx'
+import { Resend } from './resend.tsx'
+import { lateWarnings, TimeRangeNote } from './time-range.tsx'
+import { bodyOf, isSearch, pathOf, type Selection } from './use-messages.ts'
+import { Warnings } from './warnings.tsx'
 
 interface TransferProps {
   readonly selection: Selection

@@ -1,7 +1,7 @@
-import { parseOptionalInteger } from '../../../../util/input-values.js'
-import type { DisplayBytes } from '../../../record-io/display/display-bytes.js'
-import { ApiError, postQuery } from '../api.js'
-import { Select, TextField } from '../components/form.js'
+import { parseOptionalInteger } from '../../../../util/input-values.ts'
+import type { DisplayBytes } from '../../../record-io/display/display-bytes.ts'
+import { ApiError, postQuery } from '../api.ts'
+import { Select, TextField } from '../components/form.tsx'
 
 /** A key, value or header value in the produce form. */
 export interface Typed {

@@ -1,10 +1,10 @@
 import { useRef } from 'preact/hooks'
-import type { MessageRow } from '../../../record-io/display/message-row.js'
-import type { RecordState } from '../../topics/record-states.js'
-import type { TopicDetail } from '../../topics/topic-views.js'
-import { postQuery, useQuery } from '../api.js'
-import type { MessageWindow } from './message-window.js'
-import { pathOf } from './use-messages.js'
+import type { MessageRow } from '../../../record-io/display/message-row.ts'
+import type { RecordState } from '../../topics/record-states.ts'
+import type { TopicDetail } from '../../topics/topic-views.ts'
+import { postQuery, useQuery } from '../api.ts'
+import type { MessageWindow } from './message-window.ts'
+import { pathOf } from './use-messages.ts'
 
 const POLL_MS = 1000
 

@@ -1,14 +1,14 @@
 // Stores a position, a search and the selected record in the URL.
 
 import { useLayoutEffect, useRef } from 'preact/hooks'
-import type { TimeRange } from '../../../cluster-client/consumer/time-range.js'
-import type { MessageRow } from '../../../record-io/display/message-row.js'
-import type { Condition } from '../../../record-io/display/record-filter.js'
-import type { RecordColumn } from '../../topics/columns.js'
-import type { Position } from '../../topics/positions.js'
-import type { Deserializers } from '../../topics/standard-deserializers.js'
-import { type ConsoleLocation, linkTo, parseLocation } from '../location.js'
-import type { Selection, Start } from './use-messages.js'
+import type { TimeRange } from '../../../cluster-client/consumer/time-range.ts'
+import type { MessageRow } from '../../../record-io/display/message-row.ts'
+import type { Condition } from '../../../record-io/display/record-filter.ts'
+import type { RecordColumn } from '../../topics/columns.ts'
+import type { Position } from '../../topics/positions.ts'
+import type { Deserializers } from '../../topics/standard-deserializers.ts'
+import { type ConsoleLocation, linkTo, parseLocation } from '../location.ts'
+import type { Selection, Start } from './use-messages.ts'
 
 export type RecordPosition = Pick<MessageRow, 'partition' | 'offset'>
 

@@ -1,4 +1,4 @@
-import { Tag } from '../components/display.js'
+import { Tag } from '../components/display.tsx'
 
 /** A large file can repeat a warning for each of its chunks. */
 const MAX_WARNINGS = 3

@@ -1,26 +1,26 @@
 // States what each recent client did. The sentences report facts, and never a problem.
 
-import { isMemoryFull } from '../../../../protocol/memory-full.js'
-import { partitionName } from '../../../../protocol/topic-partition.js'
-import { counted, formatDuration, listed } from '../../../../util/format.js'
-import { NEVER } from '../../history/read-history.js'
-import { isTransient } from '../checks/error-rules.js'
-import { COMMAND_CLIENT_ID, clientName } from '../evidence/history-view.js'
-import type { ClientRun } from './client-run.js'
-import { topicsOf } from './client-runs.js'
-import { consumerClauses, joinClauses, receivedBy } from './consumer-sentence.js'
-import type { ActivityContext, ObservedClient } from './context.js'
-import type { ClientActivity } from './model.js'
-import { adminApisOf, apisOf, otherSentence } from './other-sentence.js'
-import type { PartitionRead } from './partition-reads.js'
+import { isMemoryFull } from '../../../../protocol/memory-full.ts'
+import { partitionName } from '../../../../protocol/topic-partition.ts'
+import { counted, formatDuration, listed } from '../../../../util/format.ts'
+import { NEVER } from '../../history/read-history.ts'
+import { isTransient } from '../checks/error-rules.ts'
+import { COMMAND_CLIENT_ID, clientName } from '../evidence/history-view.ts'
+import type { ClientRun } from './client-run.ts'
+import { topicsOf } from './client-runs.ts'
+import { consumerClauses, joinClauses, receivedBy } from './consumer-sentence.ts'
+import type { ActivityContext, ObservedClient } from './context.ts'
+import type { ClientActivity } from './model.ts'
+import { adminApisOf, apisOf, otherSentence } from './other-sentence.ts'
+import type { PartitionRead } from './partition-reads.ts'
 import {
   describeWrites,
   hasUncertainWrite,
   producerClauses,
   recordsIn,
   writesOf,
-} from './producer-sentence.js'
-import type { Clause } from './topic-clauses.js'
+} from './producer-sentence.ts'
+import type { Clause } from './topic-clauses.ts'
 
 /** Maximum number of described clients, and of lines about the partitions of each. */
 export const MAX_CLIENTS = 500

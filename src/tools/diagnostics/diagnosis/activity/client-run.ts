@@ -1,7 +1,7 @@
-import type { ConnectionHistory } from '../../history/connection-history.js'
-import type { GroupOffset, JoinAttempt } from '../../history/lookup-history.js'
-import type { MemberHistory } from '../../history/member-history.js'
-import type { Reader } from '../evidence/history-view.js'
+import type { ConnectionHistory } from '../../history/connection-history.ts'
+import type { GroupOffset, JoinAttempt } from '../../history/lookup-history.ts'
+import type { MemberHistory } from '../../history/member-history.ts'
+import type { Reader } from '../evidence/history-view.ts'
 
 /** One run of a producer, a consumer or another client: the connections that belong together. */
 export class ClientRun {
@@ -24,12 +24,14 @@ export class ClientRun {
   openedMs = Number.POSITIVE_INFINITY
   /** Infinite while it is connected. */
   closedMs = Number.NEGATIVE_INFINITY
+  readonly role: 'consumer' | 'producer' | 'other'
+  readonly first: ConnectionHistory
+  readonly groupId: string | undefined
 
-  constructor(
-    readonly role: 'consumer' | 'producer' | 'other',
-    readonly first: ConnectionHistory,
-    readonly groupId?: string,
-  ) {
+  constructor(role: 'consumer' | 'producer' | 'other', first: ConnectionHistory, groupId?: string) {
+    this.role = role
+    this.first = first
+    this.groupId = groupId
     this.add(first)
   }
 

@@ -1,14 +1,14 @@
 // Combines connections into runs of clients. A client id is not enough for that: default clients
 // share one, and a restarted client keeps its own.
 
-import type { WorkBudget } from '../../../../env/time/scheduler.js'
-import { ApiKey } from '../../../../protocol/api-keys.js'
-import { groupBy } from '../../../../util/group-by.js'
-import type { ConnectionHistory } from '../../history/connection-history.js'
-import { clientName, type HistoryView } from '../evidence/history-view.js'
-import { libraryOf } from '../evidence/libraries.js'
-import { ClientRun, closedMsOf } from './client-run.js'
-import { consumerRuns } from './consumer-runs.js'
+import type { WorkBudget } from '../../../../env/time/scheduler.ts'
+import { ApiKey } from '../../../../protocol/api-keys.ts'
+import { groupBy } from '../../../../util/group-by.ts'
+import type { ConnectionHistory } from '../../history/connection-history.ts'
+import { clientName, type HistoryView } from '../evidence/history-view.ts'
+import { libraryOf } from '../evidence/libraries.ts'
+import { ClientRun, closedMsOf } from './client-run.ts'
+import { consumerRuns } from './consumer-runs.ts'
 
 /** Time in ms in which a client replaces a connection with the next, or closes all of them. */
 const HANDOVER_MS = 500

@@ -2,13 +2,13 @@
 // a consumer fetches a partition only after it has requested its group's offset or was assigned the
 // partition, and on one connection at a time.
 
-import type { WorkBudget } from '../../../../env/time/scheduler.js'
-import { groupBy } from '../../../../util/group-by.js'
-import type { ConnectionHistory } from '../../history/connection-history.js'
-import type { MemberHistory } from '../../history/member-history.js'
-import { NEVER } from '../../history/read-history.js'
-import type { HistoryView, Reader } from '../evidence/history-view.js'
-import { ClientRun, closedMsOf } from './client-run.js'
+import type { WorkBudget } from '../../../../env/time/scheduler.ts'
+import { groupBy } from '../../../../util/group-by.ts'
+import type { ConnectionHistory } from '../../history/connection-history.ts'
+import type { MemberHistory } from '../../history/member-history.ts'
+import { NEVER } from '../../history/read-history.ts'
+import type { HistoryView, Reader } from '../evidence/history-view.ts'
+import { ClientRun, closedMsOf } from './client-run.ts'
 
 /** The order of first fetches within this time, in ms, does not show which one is a member's. */
 const SIMULTANEOUS_MS = 1000

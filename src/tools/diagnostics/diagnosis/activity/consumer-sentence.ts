@@ -1,13 +1,13 @@
-import { ApiKey } from '../../../../protocol/api-keys.js'
-import { partitionName, type TopicPartition } from '../../../../protocol/topic-partition.js'
-import { counted, formatDuration, listed } from '../../../../util/format.js'
-import { groupBy } from '../../../../util/group-by.js'
-import type { JoinAttempt } from '../../history/lookup-history.js'
-import { NEVER } from '../../history/read-history.js'
-import type { ClientRun } from './client-run.js'
-import { type ActivityContext, type ObservedClient, topicsText } from './context.js'
-import { sumOf } from './partition-reads.js'
-import { type Clause, namesOf, offsetsText, otherOwners, topicClauses } from './topic-clauses.js'
+import { ApiKey } from '../../../../protocol/api-keys.ts'
+import { partitionName, type TopicPartition } from '../../../../protocol/topic-partition.ts'
+import { counted, formatDuration, listed } from '../../../../util/format.ts'
+import { groupBy } from '../../../../util/group-by.ts'
+import type { JoinAttempt } from '../../history/lookup-history.ts'
+import { NEVER } from '../../history/read-history.ts'
+import type { ClientRun } from './client-run.ts'
+import { type ActivityContext, type ObservedClient, topicsText } from './context.ts'
+import { sumOf } from './partition-reads.ts'
+import { type Clause, namesOf, offsetsText, otherOwners, topicClauses } from './topic-clauses.ts'
 
 /** Further topics of a consumer are only counted. */
 const MAX_TOPICS = 3

@@ -1,7 +1,7 @@
 // The result that the command, the console and the test report present.
 
-import { counted, formatDuration, listed } from '../../../../util/format.js'
-import { groupBy } from '../../../../util/group-by.js'
+import { counted, formatDuration, listed } from '../../../../util/format.ts'
+import { groupBy } from '../../../../util/group-by.ts'
 
 /** One run of a client, from its first connection to its last. */
 export interface ClientActivity {

@@ -1,23 +1,23 @@
 // The notes that need to know which connections belong to a consumer.
 
-import { partitionName } from '../../../../protocol/topic-partition.js'
-import { counted, formatDuration, listed } from '../../../../util/format.js'
-import { groupBy } from '../../../../util/group-by.js'
-import { NEVER } from '../../history/read-history.js'
-import { PROBLEM_MS } from '../evidence/evidence.js'
-import { COMMAND_CLIENT_ID, clientName } from '../evidence/history-view.js'
+import { partitionName } from '../../../../protocol/topic-partition.ts'
+import { counted, formatDuration, listed } from '../../../../util/format.ts'
+import { groupBy } from '../../../../util/group-by.ts'
+import { NEVER } from '../../history/read-history.ts'
+import { PROBLEM_MS } from '../evidence/evidence.ts'
+import { COMMAND_CLIENT_ID, clientName } from '../evidence/history-view.ts'
 import {
   about,
   clientSubject,
   finding,
   groupSubject,
   type SubjectFinding,
-} from '../rules/finding.js'
-import type { RuleName } from '../rules/rules.js'
-import { LONG_WAIT_MS } from './consumer-sentence.js'
-import type { ActivityContext, ObservedClient } from './context.js'
-import type { PartitionRead } from './partition-reads.js'
-import { namesOf, offsetsText, skippedRange } from './topic-clauses.js'
+} from '../rules/finding.ts'
+import type { RuleName } from '../rules/rules.ts'
+import { LONG_WAIT_MS } from './consumer-sentence.ts'
+import type { ActivityContext, ObservedClient } from './context.ts'
+import type { PartitionRead } from './partition-reads.ts'
+import { namesOf, offsetsText, skippedRange } from './topic-clauses.ts'
 
 export async function consumerNotes(context: ActivityContext): Promise<readonly SubjectFinding[]> {
   const consumers = context.clients.filter(

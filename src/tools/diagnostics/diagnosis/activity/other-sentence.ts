@@ -1,10 +1,10 @@
 // Describes a client that has neither produced, fetched nor joined a group.
 
-import { ApiKey, apiName } from '../../../../protocol/api-keys.js'
-import { counted, listed } from '../../../../util/format.js'
-import { isAdminApi } from '../checks/error-rules.js'
-import type { ClientRun } from './client-run.js'
-import { type ActivityContext, topicsText } from './context.js'
+import { ApiKey, apiName } from '../../../../protocol/api-keys.ts'
+import { counted, listed } from '../../../../util/format.ts'
+import { isAdminApi } from '../checks/error-rules.ts'
+import type { ClientRun } from './client-run.ts'
+import { type ActivityContext, topicsText } from './context.ts'
 
 /** Returns the names of its successful requests, and of each connection's last one. */
 export function apisOf({ connections }: ClientRun): readonly string[] {

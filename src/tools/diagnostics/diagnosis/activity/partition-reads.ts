@@ -1,10 +1,10 @@
-import { partitionName, type TopicPartition } from '../../../../protocol/topic-partition.js'
-import { groupBy } from '../../../../util/group-by.js'
-import type { GroupOffset, ListedOffsets } from '../../history/lookup-history.js'
-import { NEVER } from '../../history/read-history.js'
-import type { HistoryView, Reader } from '../evidence/history-view.js'
-import type { PartitionState } from '../evidence/topic-state.js'
-import type { ClientRun } from './client-run.js'
+import { partitionName, type TopicPartition } from '../../../../protocol/topic-partition.ts'
+import { groupBy } from '../../../../util/group-by.ts'
+import type { GroupOffset, ListedOffsets } from '../../history/lookup-history.ts'
+import { NEVER } from '../../history/read-history.ts'
+import type { HistoryView, Reader } from '../evidence/history-view.ts'
+import type { PartitionState } from '../evidence/topic-state.ts'
+import type { ClientRun } from './client-run.ts'
 
 /** The origin of a consumer's first offset. `kept` is its position in a deleted topic, and `other` is unknown. */
 export type StartKind = 'committed' | 'beginning' | 'end' | 'timestamp' | 'kept' | 'other'

@@ -1,13 +1,13 @@
-import { ApiKey } from '../../../../protocol/api-keys.js'
-import { counted, listed } from '../../../../util/format.js'
-import { groupBy } from '../../../../util/group-by.js'
-import type { WriteHistory } from '../../history/connection-history.js'
-import { NEVER } from '../../history/read-history.js'
-import { isOpen } from '../evidence/history-view.js'
-import type { ClientRun } from './client-run.js'
-import { type ActivityContext, type ObservedClient, topicsText } from './context.js'
-import { sumOf } from './partition-reads.js'
-import type { Clause } from './topic-clauses.js'
+import { ApiKey } from '../../../../protocol/api-keys.ts'
+import { counted, listed } from '../../../../util/format.ts'
+import { groupBy } from '../../../../util/group-by.ts'
+import type { WriteHistory } from '../../history/connection-history.ts'
+import { NEVER } from '../../history/read-history.ts'
+import { isOpen } from '../evidence/history-view.ts'
+import type { ClientRun } from './client-run.ts'
+import { type ActivityContext, type ObservedClient, topicsText } from './context.ts'
+import { sumOf } from './partition-reads.ts'
+import type { Clause } from './topic-clauses.ts'
 
 const MAX_TOPICS = 4
 /** Records whose timestamps were older when they were written, in ms, can expire early. */

@@ -1,10 +1,10 @@
-import { KafkaError } from '../../../../protocol/errors.js'
-import { contentBytes } from '../../../../protocol/records/record.js'
-import { counted } from '../../../../util/format.js'
-import type { Brokers } from '../../../cluster-client/brokers.js'
-import type { OffsetRange } from '../../../cluster-client/consumer/fetched-records.js'
-import { PartitionScan } from '../../../cluster-client/consumer/partition-scan.js'
-import { sumOf } from './partition-reads.js'
+import { KafkaError } from '../../../../protocol/errors.ts'
+import { contentBytes } from '../../../../protocol/records/record.ts'
+import { counted } from '../../../../util/format.ts'
+import type { Brokers } from '../../../cluster-client/brokers.ts'
+import type { OffsetRange } from '../../../cluster-client/consumer/fetched-records.ts'
+import { PartitionScan } from '../../../cluster-client/consumer/partition-scan.ts'
+import { sumOf } from './partition-reads.ts'
 
 /** The limits for the reads of one diagnosis. */
 const MAX_SCANS = 60
@@ -22,8 +22,11 @@ export class RecordCounter {
   #scans = 0
   #offsets = 0
   #bytes = 0
+  private readonly brokers: Brokers
 
-  constructor(private readonly brokers: Brokers) {}
+  constructor(brokers: Brokers) {
+    this.brokers = brokers
+  }
 
   async count(all: readonly OffsetRange[]): Promise<Amount> {
     const ranges = all.filter(({ from, to }) => to > from)

@@ -1,16 +1,16 @@
 // Describes a consumer's fetches from one topic: where it started, and why it receives no more.
 
-import { partitionName, type TopicPartition } from '../../../../protocol/topic-partition.js'
-import { counted, formatDuration, listed, plural } from '../../../../util/format.js'
-import { groupBy } from '../../../../util/group-by.js'
-import type { OffsetRange } from '../../../cluster-client/consumer/fetched-records.js'
-import { NEVER } from '../../history/read-history.js'
-import { diagnoseIdleConsumer } from '../checks/idle-consumer.js'
-import { newCodec } from '../checks/new-codec.js'
-import { clientName, endOf } from '../evidence/history-view.js'
-import type { RuleName } from '../rules/rules.js'
-import { type ActivityContext, type ObservedClient, similarTopic } from './context.js'
-import { type PartitionRead, type StartKind, sumOf } from './partition-reads.js'
+import { partitionName, type TopicPartition } from '../../../../protocol/topic-partition.ts'
+import { counted, formatDuration, listed, plural } from '../../../../util/format.ts'
+import { groupBy } from '../../../../util/group-by.ts'
+import type { OffsetRange } from '../../../cluster-client/consumer/fetched-records.ts'
+import { NEVER } from '../../history/read-history.ts'
+import { diagnoseIdleConsumer } from '../checks/idle-consumer.ts'
+import { newCodec } from '../checks/new-codec.ts'
+import { clientName, endOf } from '../evidence/history-view.ts'
+import type { RuleName } from '../rules/rules.ts'
+import { type ActivityContext, type ObservedClient, similarTopic } from './context.ts'
+import { type PartitionRead, type StartKind, sumOf } from './partition-reads.ts'
 
 /** A shorter time without a fetch, in ms, is not mentioned. */
 const PAUSE_MS = 3000

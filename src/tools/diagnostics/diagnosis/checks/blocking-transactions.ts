@@ -1,15 +1,15 @@
-import { partitionName } from '../../../../protocol/topic-partition.js'
-import { formatDuration, listText } from '../../../../util/format.js'
-import { groupBy } from '../../../../util/group-by.js'
-import { type Evidence, recordAt } from '../evidence/evidence.js'
-import { isOpen, type Reader } from '../evidence/history-view.js'
+import { partitionName } from '../../../../protocol/topic-partition.ts'
+import { formatDuration, listText } from '../../../../util/format.ts'
+import { groupBy } from '../../../../util/group-by.ts'
+import { type Evidence, recordAt } from '../evidence/evidence.ts'
+import { isOpen, type Reader } from '../evidence/history-view.ts'
 import {
   type ActiveProducer,
   type BlockedPartition,
   type TransactionsOverview,
   transactionsOverview,
-} from '../evidence/transactions.js'
-import { about, finding, type SubjectFinding } from '../rules/finding.js'
+} from '../evidence/transactions.ts'
+import { about, finding, type SubjectFinding } from '../rules/finding.ts'
 
 /** Time in ms without a write. It is half of the default `transaction.timeout.ms`. */
 const IDLE_TRANSACTION_MS = 30_000

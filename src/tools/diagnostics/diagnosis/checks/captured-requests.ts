@@ -1,26 +1,26 @@
-import { nearestName } from '../../../../metadata/config/nearest-name.js'
-import { formatDuration, listText } from '../../../../util/format.js'
-import type { Exchange } from '../../../capture/exchange.js'
-import type { Background } from '../../../capture/explain/story/sentence.js'
-import { describeObserved } from '../../../capture/explain/story/story.js'
-import { isExpectedError } from '../../../capture/routine.js'
-import type { Evidence } from '../evidence/evidence.js'
-import type { TopicStates } from '../evidence/topic-state.js'
+import { nearestName } from '../../../../metadata/config/nearest-name.ts'
+import { formatDuration, listText } from '../../../../util/format.ts'
+import type { Exchange } from '../../../capture/exchange.ts'
+import type { Background } from '../../../capture/explain/story/sentence.ts'
+import { describeObserved } from '../../../capture/explain/story/story.ts'
+import { isExpectedError } from '../../../capture/routine.ts'
+import type { Evidence } from '../evidence/evidence.ts'
+import type { TopicStates } from '../evidence/topic-state.ts'
 import {
   about,
   clientSubject,
   type Finding,
   finding,
   type SubjectFinding,
-} from '../rules/finding.js'
-import type { RuleName } from '../rules/rules.js'
-import { ruleOf } from './error-rules.js'
+} from '../rules/finding.ts'
+import type { RuleName } from '../rules/rules.ts'
+import { ruleOf } from './error-rules.ts'
 import {
   fetchMaxWaitMs,
   latestAttempts,
   type RecentClient,
   recentClients,
-} from './recent-clients.js'
+} from './recent-clients.ts'
 
 /** APIs that wait for other members. The group's findings cover them. */
 const REBALANCE_APIS: ReadonlySet<string> = new Set(['JoinGroup', 'SyncGroup'])

@@ -1,16 +1,16 @@
-import { partitionName } from '../../../../protocol/topic-partition.js'
-import { listText } from '../../../../util/format.js'
-import { groupBy } from '../../../../util/group-by.js'
-import type { Evidence } from '../evidence/evidence.js'
-import { clientName, isOpen } from '../evidence/history-view.js'
-import { isMisspelling } from '../evidence/spelling.js'
+import { partitionName } from '../../../../protocol/topic-partition.ts'
+import { listText } from '../../../../util/format.ts'
+import { groupBy } from '../../../../util/group-by.ts'
+import type { Evidence } from '../evidence/evidence.ts'
+import { clientName, isOpen } from '../evidence/history-view.ts'
+import { isMisspelling } from '../evidence/spelling.ts'
 import {
   about,
   clientSubject,
   finding,
   type Subject,
   type SubjectFinding,
-} from '../rules/finding.js'
+} from '../rules/finding.ts'
 
 /** The number of connections from one client id to one broker that is worth a note. */
 const MANY_CONNECTIONS = 50

@@ -1,13 +1,13 @@
-import { addressText } from '../../../../env/net/address-text.js'
-import { ApiKey } from '../../../../protocol/api-keys.js'
-import { listed } from '../../../../util/format.js'
-import { groupBy } from '../../../../util/group-by.js'
-import type { ConnectionHistory } from '../../history/connection-history.js'
-import { ago, type Evidence, PROBLEM_MS } from '../evidence/evidence.js'
-import { COMMAND_CLIENT_ID, clientName } from '../evidence/history-view.js'
-import { ADVERTISED_CONTROLLER } from '../rules/cluster.js'
-import { about, CLUSTER, clientSubject, finding, type SubjectFinding } from '../rules/finding.js'
-import { isDefaultClientId } from './recent-clients.js'
+import { addressText } from '../../../../env/net/address-text.ts'
+import { ApiKey } from '../../../../protocol/api-keys.ts'
+import { listed } from '../../../../util/format.ts'
+import { groupBy } from '../../../../util/group-by.ts'
+import type { ConnectionHistory } from '../../history/connection-history.ts'
+import { ago, type Evidence, PROBLEM_MS } from '../evidence/evidence.ts'
+import { COMMAND_CLIENT_ID, clientName } from '../evidence/history-view.ts'
+import { ADVERTISED_CONTROLLER } from '../rules/cluster.ts'
+import { about, CLUSTER, clientSubject, finding, type SubjectFinding } from '../rules/finding.ts'
+import { isDefaultClientId } from './recent-clients.ts'
 
 /** Finds the clients on a controller listener, except admin clients, which start with DescribeCluster. */
 export function* controllerClients(evidence: Evidence): Iterable<SubjectFinding> {

@@ -1,21 +1,21 @@
 // Explains members that have left their group or disconnected.
 
-import { partitionName } from '../../../../protocol/topic-partition.js'
-import { formatDuration } from '../../../../util/format.js'
-import type { MemberHistory } from '../../history/member-history.js'
-import { NEVER } from '../../history/read-history.js'
+import { partitionName } from '../../../../protocol/topic-partition.ts'
+import { formatDuration } from '../../../../util/format.ts'
+import type { MemberHistory } from '../../history/member-history.ts'
+import { NEVER } from '../../history/read-history.ts'
 import {
   ago,
   type ConsumedPartition,
   type Evidence,
   PROBLEM_MS,
   recordAt,
-} from '../evidence/evidence.js'
-import { endOf, isOpen, type Reader } from '../evidence/history-view.js'
-import { about, finding, groupSubject, type SubjectFinding } from '../rules/finding.js'
-import { unlessRestarted } from './member-recovery.js'
-import { newCodec } from './new-codec.js'
-import { STALL_MS } from './progress.js'
+} from '../evidence/evidence.ts'
+import { endOf, isOpen, type Reader } from '../evidence/history-view.ts'
+import { about, finding, groupSubject, type SubjectFinding } from '../rules/finding.ts'
+import { unlessRestarted } from './member-recovery.ts'
+import { newCodec } from './new-codec.ts'
+import { STALL_MS } from './progress.ts'
 
 /** Time in ms in which a consumer that closes ends its connections, or one that fails exits. */
 const CLOSE_MS = 2000

@@ -1,8 +1,8 @@
 // Assigns error responses and closed connections to rules.
 
-import { ErrorCode, type ErrorName, isRetriableCode } from '../../../../protocol/errors.js'
-import type { FailureEvent } from '../../history/failures.js'
-import type { RuleName } from '../rules/rules.js'
+import { ErrorCode, type ErrorName, isRetriableCode } from '../../../../protocol/errors.ts'
+import type { FailureEvent } from '../../history/failures.ts'
+import type { RuleName } from '../rules/rules.ts'
 
 const ERROR_RULES: Readonly<Partial<Record<ErrorName, RuleName>>> = {
   COORDINATOR_NOT_AVAILABLE: 'no-coordinator',

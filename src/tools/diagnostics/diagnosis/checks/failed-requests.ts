@@ -1,29 +1,29 @@
 // Decides which of the recent failures are problems.
 
-import { nearestName } from '../../../../metadata/config/nearest-name.js'
-import { ApiKey, apiName } from '../../../../protocol/api-keys.js'
-import { isMemoryFull } from '../../../../protocol/memory-full.js'
-import { describeReason } from '../../../../protocol/rejection.js'
-import { aclName } from '../../../../security/acl/acl-codes.js'
-import { counted, listed } from '../../../../util/format.js'
-import { errorReferences } from '../../../protocol-reference/errors.js'
-import type { ConnectionHistory } from '../../history/connection-history.js'
-import { type Failure, SERIES_GAP_MS } from '../../history/failures.js'
-import { ago, type Evidence, PROBLEM_MS } from '../evidence/evidence.js'
-import { COMMAND_CLIENT_ID, clientName, isOpen } from '../evidence/history-view.js'
-import { libraryOf } from '../evidence/libraries.js'
-import { isMisspelling } from '../evidence/spelling.js'
-import { namesById, requestedTopics, unusedTopics } from '../evidence/topic-ids.js'
+import { nearestName } from '../../../../metadata/config/nearest-name.ts'
+import { ApiKey, apiName } from '../../../../protocol/api-keys.ts'
+import { isMemoryFull } from '../../../../protocol/memory-full.ts'
+import { describeReason } from '../../../../protocol/rejection.ts'
+import { aclName } from '../../../../security/acl/acl-codes.ts'
+import { counted, listed } from '../../../../util/format.ts'
+import { errorReferences } from '../../../protocol-reference/errors.ts'
+import type { ConnectionHistory } from '../../history/connection-history.ts'
+import { type Failure, SERIES_GAP_MS } from '../../history/failures.ts'
+import { ago, type Evidence, PROBLEM_MS } from '../evidence/evidence.ts'
+import { COMMAND_CLIENT_ID, clientName, isOpen } from '../evidence/history-view.ts'
+import { libraryOf } from '../evidence/libraries.ts'
+import { isMisspelling } from '../evidence/spelling.ts'
+import { namesById, requestedTopics, unusedTopics } from '../evidence/topic-ids.ts'
 import {
   about,
   finding,
   possiblyFixed,
   type Subject,
   type SubjectFinding,
-} from '../rules/finding.js'
-import type { RemedyFacts } from '../rules/remedies/remedy.js'
-import type { RuleName } from '../rules/rules.js'
-import { isAdminApi, isTransient, ruleOf } from './error-rules.js'
+} from '../rules/finding.ts'
+import type { RemedyFacts } from '../rules/remedies/remedy.ts'
+import type { RuleName } from '../rules/rules.ts'
+import { isAdminApi, isTransient, ruleOf } from './error-rules.ts'
 import {
   groupExists,
   hasReplacement,
@@ -32,16 +32,16 @@ import {
   resolve,
   topicExists,
   topicOf,
-} from './failure-recovery.js'
-import { deniedResource, missingAcls } from './missing-acls.js'
-import { isDefaultClientId } from './recent-clients.js'
+} from './failure-recovery.ts'
+import { deniedResource, missingAcls } from './missing-acls.ts'
+import { isDefaultClientId } from './recent-clients.ts'
 import {
   adviceForReason,
   DISABLED_PROTOCOL,
   ENDED_EPOCH,
   FORMER_LEADER_EPOCH,
   REPEATED_NONCE,
-} from './rejection-advice.js'
+} from './rejection-advice.ts'
 
 /** A transient error is a problem once it has recurred for this time, in ms. */
 const PERSISTENT_MS = 5000

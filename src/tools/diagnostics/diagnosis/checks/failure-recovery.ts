@@ -1,13 +1,13 @@
 // Decides whether later requests show that the cause of a failure has ended.
 
-import { ApiKey, type ApiName } from '../../../../protocol/api-keys.js'
-import type { ConnectionHistory } from '../../history/connection-history.js'
-import { type Failure, SERIES_GAP_MS } from '../../history/failures.js'
-import type { Evidence } from '../evidence/evidence.js'
-import { COMMAND_CLIENT_ID } from '../evidence/history-view.js'
-import type { RuleName } from '../rules/rules.js'
-import { isAdminApi, isTransient, ruleOf } from './error-rules.js'
-import { isDefaultClientId } from './recent-clients.js'
+import { ApiKey, type ApiName } from '../../../../protocol/api-keys.ts'
+import type { ConnectionHistory } from '../../history/connection-history.ts'
+import { type Failure, SERIES_GAP_MS } from '../../history/failures.ts'
+import type { Evidence } from '../evidence/evidence.ts'
+import { COMMAND_CLIENT_ID } from '../evidence/history-view.ts'
+import type { RuleName } from '../rules/rules.ts'
+import { isAdminApi, isTransient, ruleOf } from './error-rules.ts'
+import { isDefaultClientId } from './recent-clients.ts'
 
 const CONNECTING: readonly ApiName[] = ['Metadata']
 const JOINING: readonly ApiName[] = ['SyncGroup', 'ConsumerGroupHeartbeat']

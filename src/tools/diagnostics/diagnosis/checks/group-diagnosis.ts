@@ -1,17 +1,17 @@
-import { partitionName } from '../../../../protocol/topic-partition.js'
-import { counted, formatDuration, listText } from '../../../../util/format.js'
-import type { Exchange } from '../../../capture/exchange.js'
-import { MEMBERSHIP_APIS, possibleSenders, rivalsOf } from '../../attribution.js'
-import type { GroupDetail, ReadPartition } from '../evidence/group-detail.js'
-import { groupExchanges, memberIdOf } from '../evidence/group-exchanges.js'
-import { hasUnknownLag, knownLag } from '../evidence/group-lag.js'
+import { partitionName } from '../../../../protocol/topic-partition.ts'
+import { counted, formatDuration, listText } from '../../../../util/format.ts'
+import type { Exchange } from '../../../capture/exchange.ts'
+import { MEMBERSHIP_APIS, possibleSenders, rivalsOf } from '../../attribution.ts'
+import type { GroupDetail, ReadPartition } from '../evidence/group-detail.ts'
+import { groupExchanges, memberIdOf } from '../evidence/group-exchanges.ts'
+import { hasUnknownLag, knownLag } from '../evidence/group-lag.ts'
 import {
   assignedMembers,
   type CapturedReader,
   type GroupTraffic,
-} from '../evidence/group-traffic.js'
-import { namesOf } from '../evidence/rebalance.js'
-import { bySeverity, type Finding, finding } from '../rules/finding.js'
+} from '../evidence/group-traffic.ts'
+import { namesOf } from '../evidence/rebalance.ts'
+import { bySeverity, type Finding, finding } from '../rules/finding.ts'
 
 /** Duration of a rebalance, or of a pause in fetches or acknowledgements, that is worth reporting. */
 const INACTIVE_MS = 10_000

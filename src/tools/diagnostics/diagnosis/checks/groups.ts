@@ -1,11 +1,11 @@
-import { partitionName } from '../../../../protocol/topic-partition.js'
-import { counted, formatDuration, listText } from '../../../../util/format.js'
-import { groupBy } from '../../../../util/group-by.js'
-import type { MemberHistory } from '../../history/member-history.js'
-import { ago, type Evidence, PROBLEM_MS } from '../evidence/evidence.js'
-import type { GroupDetail } from '../evidence/group-detail.js'
-import { knownLag, partitionLag } from '../evidence/group-lag.js'
-import { COMMAND_CLIENT_ID, endOf } from '../evidence/history-view.js'
+import { partitionName } from '../../../../protocol/topic-partition.ts'
+import { counted, formatDuration, listText } from '../../../../util/format.ts'
+import { groupBy } from '../../../../util/group-by.ts'
+import type { MemberHistory } from '../../history/member-history.ts'
+import { ago, type Evidence, PROBLEM_MS } from '../evidence/evidence.ts'
+import type { GroupDetail } from '../evidence/group-detail.ts'
+import { knownLag, partitionLag } from '../evidence/group-lag.ts'
+import { COMMAND_CLIENT_ID, endOf } from '../evidence/history-view.ts'
 import {
   about,
   type Finding,
@@ -13,11 +13,11 @@ import {
   groupSubject,
   type Subject,
   type SubjectFinding,
-} from '../rules/finding.js'
-import { separateGroups } from '../rules/remedies/consumers.js'
-import { diagnoseGroup } from './group-diagnosis.js'
-import { unlessRecovered } from './member-recovery.js'
-import { hasKeys } from './partitioners.js'
+} from '../rules/finding.ts'
+import { separateGroups } from '../rules/remedies/consumers.ts'
+import { diagnoseGroup } from './group-diagnosis.ts'
+import { unlessRecovered } from './member-recovery.ts'
+import { hasKeys } from './partitioners.ts'
 
 /** Partitions have no owner between the two rounds of a cooperative rebalance. */
 const SETTLE_MS = 10_000

@@ -1,11 +1,11 @@
-import { partitionName } from '../../../../protocol/topic-partition.js'
-import { formatDuration } from '../../../../util/format.js'
-import { analyzeLag, type LagAnalysis } from '../../../admin/inspect/lag-analysis.js'
-import { lagAnswers } from '../../../admin/inspect/lag-text.js'
-import type { Evidence, EvidenceSource } from '../evidence/evidence.js'
-import type { GroupDetail } from '../evidence/group-detail.js'
-import { lagRows } from '../evidence/lag-rows.js'
-import { about, finding, groupSubject, type SubjectFinding } from '../rules/finding.js'
+import { partitionName } from '../../../../protocol/topic-partition.ts'
+import { formatDuration } from '../../../../util/format.ts'
+import { analyzeLag, type LagAnalysis } from '../../../admin/inspect/lag-analysis.ts'
+import { lagAnswers } from '../../../admin/inspect/lag-text.ts'
+import type { Evidence, EvidenceSource } from '../evidence/evidence.ts'
+import type { GroupDetail } from '../evidence/group-detail.ts'
+import { lagRows } from '../evidence/lag-rows.ts'
+import { about, finding, groupSubject, type SubjectFinding } from '../rules/finding.ts'
 
 /** Maximum number of groups whose records one diagnosis samples. */
 const MAX_ANALYZED = 5

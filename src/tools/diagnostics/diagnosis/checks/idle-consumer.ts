@@ -1,10 +1,10 @@
-import { nearestName } from '../../../../metadata/config/nearest-name.js'
-import type { TopicPartition } from '../../../../protocol/topic-partition.js'
-import { listText } from '../../../../util/format.js'
-import type { GroupDetail, ReadPartition } from '../evidence/group-detail.js'
-import type { PartitionState, TopicStates } from '../evidence/topic-state.js'
-import type { BlockedPartition } from '../evidence/transactions.js'
-import { type Finding, finding } from '../rules/finding.js'
+import { nearestName } from '../../../../metadata/config/nearest-name.ts'
+import type { TopicPartition } from '../../../../protocol/topic-partition.ts'
+import { listText } from '../../../../util/format.ts'
+import type { GroupDetail, ReadPartition } from '../evidence/group-detail.ts'
+import type { PartitionState, TopicStates } from '../evidence/topic-state.ts'
+import type { BlockedPartition } from '../evidence/transactions.ts'
+import { type Finding, finding } from '../rules/finding.ts'
 
 /** A consumer's position in a partition. */
 export interface FetchPosition extends TopicPartition {

@@ -1,17 +1,17 @@
-import { hasProducerId } from '../../../../protocol/records/index.js'
-import type { JournalEntry } from '../../journal-entry.js'
-import type { Evidence } from '../evidence/evidence.js'
-import { journalEvents } from '../evidence/journal-events.js'
+import { hasProducerId } from '../../../../protocol/records/index.ts'
+import type { JournalEntry } from '../../journal-entry.ts'
+import type { Evidence } from '../evidence/evidence.ts'
+import { journalEvents } from '../evidence/journal-events.ts'
 import {
   about,
   clientSubject,
   finding,
   groupSubject,
   type SubjectFinding,
-} from '../rules/finding.js'
-import type { ClientWarning } from './warnings/client-warning.js'
-import { recordWarnings } from './warnings/client-warnings.js'
-import { type Events, endOf } from './warnings/evidence.js'
+} from '../rules/finding.ts'
+import type { ClientWarning } from './warnings/client-warning.ts'
+import { recordWarnings } from './warnings/client-warnings.ts'
+import { type Events, endOf } from './warnings/evidence.ts'
 
 /** Converts the warnings that only the journal shows. */
 export function* journalFindings(

@@ -1,18 +1,18 @@
-import { partitionName, type TopicPartition } from '../../../../protocol/topic-partition.js'
-import type { MemberHistory } from '../../history/member-history.js'
-import { LOOP_DELIVERIES, NEVER } from '../../history/read-history.js'
+import { partitionName, type TopicPartition } from '../../../../protocol/topic-partition.ts'
+import type { MemberHistory } from '../../history/member-history.ts'
+import { LOOP_DELIVERIES, NEVER } from '../../history/read-history.ts'
 import {
   ago,
   type ConsumedPartition,
   type Evidence,
   PROBLEM_MS,
   recordAt,
-} from '../evidence/evidence.js'
-import { clientName, type HistoryView, type Reader } from '../evidence/history-view.js'
-import { streamsPartitions } from '../evidence/streams-partitions.js'
-import { about, finding, groupSubject, type SubjectFinding } from '../rules/finding.js'
-import { checkCodec } from '../rules/remedies/consumers.js'
-import { newCodec } from './new-codec.js'
+} from '../evidence/evidence.ts'
+import { clientName, type HistoryView, type Reader } from '../evidence/history-view.ts'
+import { streamsPartitions } from '../evidence/streams-partitions.ts'
+import { about, finding, groupSubject, type SubjectFinding } from '../rules/finding.ts'
+import { checkCodec } from '../rules/remedies/consumers.ts'
+import { newCodec } from './new-codec.ts'
 
 /** Number of returns to one offset that are worth a note after the group has moved on. */
 const MIN_RETRIES = 2

@@ -1,11 +1,11 @@
 // Decides whether later members show that a past fault of a group has ended.
 
-import type { MemberHistory } from '../../history/member-history.js'
-import { NEVER } from '../../history/read-history.js'
-import type { Evidence } from '../evidence/evidence.js'
-import { endOf } from '../evidence/history-view.js'
-import { possiblyFixed, type SubjectFinding } from '../rules/finding.js'
-import { hasReplacement, isRecognizable, resolve } from './failure-recovery.js'
+import type { MemberHistory } from '../../history/member-history.ts'
+import { NEVER } from '../../history/read-history.ts'
+import type { Evidence } from '../evidence/evidence.ts'
+import { endOf } from '../evidence/history-view.ts'
+import { possiblyFixed, type SubjectFinding } from '../rules/finding.ts'
+import { hasReplacement, isRecognizable, resolve } from './failure-recovery.ts'
 
 type Timeout = 'sessionTimeoutMs' | 'rebalanceTimeoutMs'
 

@@ -1,10 +1,10 @@
 // Describes the authorizer's denial of a failed request, and the ACLs that would allow it.
 
-import { aclName } from '../../../../security/acl/acl-codes.js'
-import { AclOperation, type Permission, ResourceType } from '../../../../security/authorizer.js'
-import { leastAcls } from '../../acls/least-acls.js'
-import type { Failure } from '../../history/failures.js'
-import type { MissingAcl } from '../rules/remedies/remedy.js'
+import { aclName } from '../../../../security/acl/acl-codes.ts'
+import { AclOperation, type Permission, ResourceType } from '../../../../security/authorizer.ts'
+import { leastAcls } from '../../acls/least-acls.ts'
+import type { Failure } from '../../history/failures.ts'
+import type { MissingAcl } from '../rules/remedies/remedy.ts'
 
 const { READ, WRITE, DESCRIBE } = AclOperation
 

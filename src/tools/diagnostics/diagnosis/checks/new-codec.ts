@@ -1,19 +1,19 @@
-import { KafkaError } from '../../../../protocol/errors.js'
+import { KafkaError } from '../../../../protocol/errors.ts'
 import {
   batchesOf,
   CompressionType,
   compressionType,
   MAGIC_V2,
   magic,
-} from '../../../../protocol/records/batch.js'
-import { COMPRESSION_NAMES } from '../../../../protocol/records/compression.js'
-import type { TopicPartition } from '../../../../protocol/topic-partition.js'
-import { fetchPartition } from '../../../cluster-client/consumer/fetch.js'
-import type { Evidence } from '../evidence/evidence.js'
-import type { Reader } from '../evidence/history-view.js'
-import { COMMAND_CLIENT_ID } from '../evidence/history-view.js'
-import { libraryOf } from '../evidence/libraries.js'
-import { mayLackCodecs } from '../rules/remedies/consumers.js'
+} from '../../../../protocol/records/batch.ts'
+import { COMPRESSION_NAMES } from '../../../../protocol/records/compression.ts'
+import type { TopicPartition } from '../../../../protocol/topic-partition.ts'
+import { fetchPartition } from '../../../cluster-client/consumer/fetch.ts'
+import type { Evidence } from '../evidence/evidence.ts'
+import type { Reader } from '../evidence/history-view.ts'
+import { COMMAND_CLIENT_ID } from '../evidence/history-view.ts'
+import { libraryOf } from '../evidence/libraries.ts'
+import { mayLackCodecs } from '../rules/remedies/consumers.ts'
 
 const CODEC_SEARCH_BYTES = 256 * 1024
 /** Maximum number of a consumer's partitions that are searched for a codec that it has. */

@@ -1,24 +1,24 @@
-import { yieldToEventLoop } from '../../../../env/time/scheduler.js'
-import { KafkaError } from '../../../../protocol/errors.js'
-import { batchesOf, isControl, recordsOf } from '../../../../protocol/records/index.js'
-import { crc32 } from '../../../../protocol/records/legacy/message.js'
-import { listed } from '../../../../util/format.js'
-import { groupBy } from '../../../../util/group-by.js'
-import { fetchPartition } from '../../../cluster-client/consumer/fetch.js'
-import { partitionForKey } from '../../../cluster-client/partitioner.js'
-import type { ConnectionHistory } from '../../history/connection-history.js'
-import { type Evidence, PROBLEM_MS } from '../evidence/evidence.js'
-import { clientName } from '../evidence/history-view.js'
-import { type Library, libraryOf } from '../evidence/libraries.js'
-import type { PartitionState } from '../evidence/topic-state.js'
+import { yieldToEventLoop } from '../../../../env/time/scheduler.ts'
+import { KafkaError } from '../../../../protocol/errors.ts'
+import { batchesOf, isControl, recordsOf } from '../../../../protocol/records/index.ts'
+import { crc32 } from '../../../../protocol/records/legacy/message.ts'
+import { listed } from '../../../../util/format.ts'
+import { groupBy } from '../../../../util/group-by.ts'
+import { fetchPartition } from '../../../cluster-client/consumer/fetch.ts'
+import { partitionForKey } from '../../../cluster-client/partitioner.ts'
+import type { ConnectionHistory } from '../../history/connection-history.ts'
+import { type Evidence, PROBLEM_MS } from '../evidence/evidence.ts'
+import { clientName } from '../evidence/history-view.ts'
+import { type Library, libraryOf } from '../evidence/libraries.ts'
+import type { PartitionState } from '../evidence/topic-state.ts'
 import {
   about,
   type Finding,
   finding,
   possiblyFixed,
   type SubjectFinding,
-} from '../rules/finding.js'
-import { MURMUR2_PARTITIONERS } from '../rules/remedies/producers.js'
+} from '../rules/finding.ts'
+import { MURMUR2_PARTITIONERS } from '../rules/remedies/producers.ts'
 
 /** Limits of the sample: partitions in all topics, and records and bytes in each partition. */
 const MAX_PARTITIONS = 100

@@ -1,11 +1,11 @@
 // Distinguishes a slow handler from a consumer that is stuck.
 
-import type { MemberHistory } from '../../history/member-history.js'
-import { NEVER } from '../../history/read-history.js'
-import { ago, type Evidence } from '../evidence/evidence.js'
-import { libraryOfMember } from '../evidence/libraries.js'
-import { finding, type SubjectFinding } from '../rules/finding.js'
-import { INACTIVE_MS } from './progress.js'
+import type { MemberHistory } from '../../history/member-history.ts'
+import { NEVER } from '../../history/read-history.ts'
+import { ago, type Evidence } from '../evidence/evidence.ts'
+import { libraryOfMember } from '../evidence/libraries.ts'
+import { finding, type SubjectFinding } from '../rules/finding.ts'
+import { INACTIVE_MS } from './progress.ts'
 
 /** Replaces a `not-fetching` note if its member is still working on the records that it has. */
 export function unlessProcessing(found: SubjectFinding, evidence: Evidence): SubjectFinding {

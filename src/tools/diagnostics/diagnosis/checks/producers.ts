@@ -1,13 +1,13 @@
 // Finds mistakes of producers that cause no error response.
 
-import { ApiKey } from '../../../../protocol/api-keys.js'
-import { formatDuration } from '../../../../util/format.js'
-import { groupBy } from '../../../../util/group-by.js'
-import { transactionListing } from '../../../admin/inspect/transactions.js'
-import type { ConnectionHistory } from '../../history/connection-history.js'
-import { ago, type Evidence, PROBLEM_MS } from '../evidence/evidence.js'
-import { clientName } from '../evidence/history-view.js'
-import { about, finding, type SubjectFinding } from '../rules/finding.js'
+import { ApiKey } from '../../../../protocol/api-keys.ts'
+import { formatDuration } from '../../../../util/format.ts'
+import { groupBy } from '../../../../util/group-by.ts'
+import { transactionListing } from '../../../admin/inspect/transactions.ts'
+import type { ConnectionHistory } from '../../history/connection-history.ts'
+import { ago, type Evidence, PROBLEM_MS } from '../evidence/evidence.ts'
+import { clientName } from '../evidence/history-view.ts'
+import { about, finding, type SubjectFinding } from '../rules/finding.ts'
 
 const YEAR_MS = 365 * 24 * 3_600_000
 

@@ -1,11 +1,11 @@
 // Compares the positions of current members with their commits and with the logs.
 
-import { partitionName } from '../../../../protocol/topic-partition.js'
-import { counted, formatDuration, listText } from '../../../../util/format.js'
-import { groupBy } from '../../../../util/group-by.js'
-import { type ConsumedPartition, type Evidence, PROBLEM_MS } from '../evidence/evidence.js'
-import { isOpen, type Reader } from '../evidence/history-view.js'
-import { about, finding, groupSubject, type SubjectFinding } from '../rules/finding.js'
+import { partitionName } from '../../../../protocol/topic-partition.ts'
+import { counted, formatDuration, listText } from '../../../../util/format.ts'
+import { groupBy } from '../../../../util/group-by.ts'
+import { type ConsumedPartition, type Evidence, PROBLEM_MS } from '../evidence/evidence.ts'
+import { isOpen, type Reader } from '../evidence/history-view.ts'
+import { about, finding, groupSubject, type SubjectFinding } from '../rules/finding.ts'
 
 /** It exceeds the longest default commit interval, which is Kafka Connect's 60 s. */
 export const STALL_MS = 70_000

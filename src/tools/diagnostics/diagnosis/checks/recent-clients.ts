@@ -1,18 +1,18 @@
-import { FetchRequest, FetchResponse } from '../../../../protocol/schema/fetch.js'
+import { FetchRequest, FetchResponse } from '../../../../protocol/schema/fetch.ts'
 import {
   ListOffsetsRequest,
   ListOffsetsResponse,
-} from '../../../../protocol/schema/list-offsets.js'
-import { ShareFetchRequest } from '../../../../protocol/schema/share-fetch.js'
-import { partitionName } from '../../../../protocol/topic-partition.js'
-import type { Exchange } from '../../../capture/exchange.js'
-import type { KnownPartition } from '../../../capture/explain/story/fetch-sessions.js'
-import { readExchange, readRequest } from '../../../capture/explain/story/reading.js'
-import type { Background } from '../../../capture/explain/story/sentence.js'
-import { clientNameOf } from '../../../capture/explain/story/story.js'
-import { isFromBroker } from '../../../capture/inter-broker.js'
-import { MEMBERSHIP_APIS } from '../../attribution.js'
-import type { FetchPosition } from './idle-consumer.js'
+} from '../../../../protocol/schema/list-offsets.ts'
+import { ShareFetchRequest } from '../../../../protocol/schema/share-fetch.ts'
+import { partitionName } from '../../../../protocol/topic-partition.ts'
+import type { Exchange } from '../../../capture/exchange.ts'
+import type { KnownPartition } from '../../../capture/explain/story/fetch-sessions.ts'
+import { readExchange, readRequest } from '../../../capture/explain/story/reading.ts'
+import type { Background } from '../../../capture/explain/story/sentence.ts'
+import { clientNameOf } from '../../../capture/explain/story/story.ts'
+import { isFromBroker } from '../../../capture/inter-broker.ts'
+import { MEMBERSHIP_APIS } from '../../attribution.ts'
+import type { FetchPosition } from './idle-consumer.ts'
 
 /** Older requests say nothing about a client's current state. */
 export const RECENT_MS = 30_000

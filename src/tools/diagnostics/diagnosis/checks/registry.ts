@@ -1,16 +1,16 @@
 // Decides which failed requests of the schema registry are problems.
 
-import { aclName } from '../../../../security/acl/acl-codes.js'
+import { aclName } from '../../../../security/acl/acl-codes.ts'
 import {
   isRegistration,
   type RegistryDenial,
   type RegistryFailure,
-} from '../../history/registry-history.js'
-import { ago, type Evidence, PROBLEM_MS } from '../evidence/evidence.js'
-import { about, clientSubject, finding, type SubjectFinding } from '../rules/finding.js'
-import type { RuleName } from '../rules/rules.js'
-import { type ListedFailure, REACTION_MS } from './failed-requests.js'
-import { aclsFor, deniedResource } from './missing-acls.js'
+} from '../../history/registry-history.ts'
+import { ago, type Evidence, PROBLEM_MS } from '../evidence/evidence.ts'
+import { about, clientSubject, finding, type SubjectFinding } from '../rules/finding.ts'
+import type { RuleName } from '../rules/rules.ts'
+import { type ListedFailure, REACTION_MS } from './failed-requests.ts'
+import { aclsFor, deniedResource } from './missing-acls.ts'
 
 /** The User-Agent of samsa's commands, which report their errors themselves. */
 const COMMAND = 'samsa-command'

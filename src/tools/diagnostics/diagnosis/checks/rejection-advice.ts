@@ -1,7 +1,7 @@
 // The causes and remedies that a recorded reason proves. They replace the general texts of a rule.
 
-import type { RejectionReason } from '../../../../protocol/rejection.js'
-import type { SubjectFinding } from '../rules/finding.js'
+import type { RejectionReason } from '../../../../protocol/rejection.ts'
+import type { SubjectFinding } from '../rules/finding.ts'
 
 type Advice = NonNullable<SubjectFinding['advice']>
 

@@ -1,13 +1,13 @@
 // Finds brokers and replicas that are missing, with admin requests only.
 
-import { addressText } from '../../../../env/net/address-text.js'
-import { partitionName } from '../../../../protocol/topic-partition.js'
-import { counted, listText } from '../../../../util/format.js'
-import { ifSupported } from '../../../admin/if-supported.js'
-import { minIsrOf } from '../../../admin/inspect/min-isr.js'
-import { describeAllBrokers } from '../../../cluster-client/describe-cluster.js'
-import type { Evidence } from '../evidence/evidence.js'
-import { about, CLUSTER, finding, type SubjectFinding } from '../rules/finding.js'
+import { addressText } from '../../../../env/net/address-text.ts'
+import { partitionName } from '../../../../protocol/topic-partition.ts'
+import { counted, listText } from '../../../../util/format.ts'
+import { ifSupported } from '../../../admin/if-supported.ts'
+import { minIsrOf } from '../../../admin/inspect/min-isr.ts'
+import { describeAllBrokers } from '../../../cluster-client/describe-cluster.ts'
+import type { Evidence } from '../evidence/evidence.ts'
+import { about, CLUSTER, finding, type SubjectFinding } from '../rules/finding.ts'
 
 /** One missing broker can affect every topic. The others are only counted. */
 const MAX_LISTED_TOPICS = 3

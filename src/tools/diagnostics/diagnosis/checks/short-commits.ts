@@ -1,16 +1,16 @@
-import { partitionName } from '../../../../protocol/topic-partition.js'
-import { formatDuration, listText } from '../../../../util/format.js'
-import { groupBy } from '../../../../util/group-by.js'
-import type { MemberHistory } from '../../history/member-history.js'
+import { partitionName } from '../../../../protocol/topic-partition.ts'
+import { formatDuration, listText } from '../../../../util/format.ts'
+import { groupBy } from '../../../../util/group-by.ts'
+import type { MemberHistory } from '../../history/member-history.ts'
 import {
   type ConsumedPartition,
   type Evidence,
   PROBLEM_MS,
   recordAt,
-} from '../evidence/evidence.js'
-import { endOf } from '../evidence/history-view.js'
-import { about, finding, groupSubject, type SubjectFinding } from '../rules/finding.js'
-import { currentReaders, INACTIVE_MS, STALL_MS } from './progress.js'
+} from '../evidence/evidence.ts'
+import { endOf } from '../evidence/history-view.ts'
+import { about, finding, groupSubject, type SubjectFinding } from '../rules/finding.ts'
+import { currentReaders, INACTIVE_MS, STALL_MS } from './progress.ts'
 
 /** Finds members that have fetched everything, and then committed the offset of each last record. */
 export function* shortCommits(evidence: Evidence): Iterable<SubjectFinding> {

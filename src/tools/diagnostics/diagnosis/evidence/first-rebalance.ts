@@ -1,4 +1,4 @@
-import type { JournalEntry } from '../../journal-entry.js'
+import type { JournalEntry } from '../../journal-entry.ts'
 
 export const REBALANCE_DELAY = 'group.initial.rebalance.delay.ms'
 const KAFKA_DELAY_MS = 3000

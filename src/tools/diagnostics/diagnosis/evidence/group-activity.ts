@@ -1,7 +1,7 @@
-import { ApiKey } from '../../../../protocol/api-keys.js'
-import type { ListedGroup } from '../../../admin/groups.js'
-import type { ClientHistory } from '../../history/client-history.js'
-import { endOf, isOpen } from './history-view.js'
+import { ApiKey } from '../../../../protocol/api-keys.ts'
+import type { ListedGroup } from '../../../admin/groups.ts'
+import type { ClientHistory } from '../../history/client-history.ts'
+import { endOf, isOpen } from './history-view.ts'
 
 const STATES_WITHOUT_MEMBERS: ReadonlySet<string> = new Set(['Empty', 'Dead'])
 

@@ -1,28 +1,28 @@
-import { WorkBudget, yieldToEventLoop } from '../../../../env/time/scheduler.js'
-import { ErrorCode, KafkaError } from '../../../../protocol/errors.js'
-import type { MetadataResponse } from '../../../../protocol/schema/metadata.js'
+import { WorkBudget, yieldToEventLoop } from '../../../../env/time/scheduler.ts'
+import { ErrorCode, KafkaError } from '../../../../protocol/errors.ts'
+import type { MetadataResponse } from '../../../../protocol/schema/metadata.ts'
 import {
   byTopicPartition,
   partitionName,
   type TopicPartition,
-} from '../../../../protocol/topic-partition.js'
-import { groupBy } from '../../../../util/group-by.js'
-import { type GroupRow, groupRows, ROWS_PER_SLICE } from '../../../admin/inspect/group-rows.js'
+} from '../../../../protocol/topic-partition.ts'
+import { groupBy } from '../../../../util/group-by.ts'
+import { type GroupRow, groupRows, ROWS_PER_SLICE } from '../../../admin/inspect/group-rows.ts'
 import {
   type PartitionMap,
   type PartitionOffsets,
   partitionIndexes,
   partitionOffsets,
-} from '../../../admin/inspect/offsets.js'
+} from '../../../admin/inspect/offsets.ts'
 import {
   GROUPS_PER_SLICE,
   type GroupReads,
   groupReads,
-} from '../../../admin/inspect/topic-groups.js'
-import type { GroupDescription, GroupMemberView } from '../../../admin/views.js'
-import type { Brokers } from '../../../cluster-client/brokers.js'
-import { fetchMetadata } from '../../../cluster-client/metadata.js'
-import type { LocalGroupState, LocalStateLookup } from './local-group-state.js'
+} from '../../../admin/inspect/topic-groups.ts'
+import type { GroupDescription, GroupMemberView } from '../../../admin/views.ts'
+import type { Brokers } from '../../../cluster-client/brokers.ts'
+import { fetchMetadata } from '../../../cluster-client/metadata.ts'
+import type { LocalGroupState, LocalStateLookup } from './local-group-state.ts'
 
 const NO_LEADER = -1
 

@@ -1,23 +1,23 @@
-import { ApiKey, type ApiName } from '../../../../protocol/api-keys.js'
-import { apis } from '../../../../protocol/apis.js'
-import { hasVersion } from '../../../../protocol/codec/message.js'
+import { ApiKey, type ApiName } from '../../../../protocol/api-keys.ts'
+import { apis } from '../../../../protocol/apis.ts'
+import { hasVersion } from '../../../../protocol/codec/message.ts'
 import type {
   ConsumerGroupHeartbeatRequest,
   ConsumerGroupHeartbeatResponse,
-} from '../../../../protocol/schema/consumer-group-heartbeat.js'
-import type { HeartbeatRequest, HeartbeatResponse } from '../../../../protocol/schema/heartbeat.js'
-import type { JoinGroupRequest, JoinGroupResponse } from '../../../../protocol/schema/join-group.js'
+} from '../../../../protocol/schema/consumer-group-heartbeat.ts'
+import type { HeartbeatRequest, HeartbeatResponse } from '../../../../protocol/schema/heartbeat.ts'
+import type { JoinGroupRequest, JoinGroupResponse } from '../../../../protocol/schema/join-group.ts'
 import type {
   LeaveGroupRequest,
   LeaveGroupResponse,
-} from '../../../../protocol/schema/leave-group.js'
+} from '../../../../protocol/schema/leave-group.ts'
 import type {
   OffsetCommitRequest,
   OffsetCommitResponse,
-} from '../../../../protocol/schema/offset-commit.js'
-import type { SyncGroupRequest, SyncGroupResponse } from '../../../../protocol/schema/sync-group.js'
-import type { Exchange, Frame } from '../../../capture/exchange.js'
-import { readExchange, readRequest } from '../../../capture/explain/story/reading.js'
+} from '../../../../protocol/schema/offset-commit.ts'
+import type { SyncGroupRequest, SyncGroupResponse } from '../../../../protocol/schema/sync-group.ts'
+import type { Exchange, Frame } from '../../../capture/exchange.ts'
+import { readExchange, readRequest } from '../../../capture/explain/story/reading.ts'
 
 /** The APIs with which members and the coordinator negotiate assignments. */
 interface GroupMessages {

@@ -1,6 +1,6 @@
 // The console's pages import this module, so it has no runtime imports.
 
-import type { ReadPartition } from './group-detail.js'
+import type { ReadPartition } from './group-detail.ts'
 
 /** Returns the number of offsets that a group has yet to commit in a partition, or null if it is unknown. */
 export const partitionLag = ({ lag, uncommittedLag }: ReadPartition): number | null =>

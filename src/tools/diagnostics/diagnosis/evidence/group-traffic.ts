@@ -1,16 +1,16 @@
-import { partitionName } from '../../../../protocol/topic-partition.js'
-import { groupBy } from '../../../../util/group-by.js'
-import type { CaptureWindow, Exchange } from '../../../capture/exchange.js'
-import { FetchSessions } from '../../../capture/explain/story/fetch-sessions.js'
+import { partitionName } from '../../../../protocol/topic-partition.ts'
+import { groupBy } from '../../../../util/group-by.ts'
+import type { CaptureWindow, Exchange } from '../../../capture/exchange.ts'
+import { FetchSessions } from '../../../capture/explain/story/fetch-sessions.ts'
 import {
   type AssignedMember,
   type FetchingConnection,
   MEMBERSHIP_APIS,
   mayBelongTo,
   possibleSenders,
-} from '../../attribution.js'
-import type { GroupDetail } from './group-detail.js'
-import { isReadable, memberIdOf } from './group-exchanges.js'
+} from '../../attribution.ts'
+import type { GroupDetail } from './group-detail.ts'
+import { isReadable, memberIdOf } from './group-exchanges.ts'
 
 const GROUP_APIS: ReadonlySet<string> = new Set([...MEMBERSHIP_APIS, 'OffsetCommit', 'OffsetFetch'])
 /** Number of a connection's latest requests that are decoded to attribute it. */

@@ -1,16 +1,16 @@
-import { isInternalTopic } from '../../../../broker/internal-topic.js'
-import { partitionName, type TopicPartition } from '../../../../protocol/topic-partition.js'
-import { groupBy } from '../../../../util/group-by.js'
-import { isBrokerClientId } from '../../../capture/inter-broker.js'
-import { mayBelongTo } from '../../attribution.js'
-import { COMMAND_CLIENT_ID } from '../../history/access-history.js'
-import type { ClientHistory } from '../../history/client-history.js'
-import type { ConnectionHistory } from '../../history/connection-history.js'
-import type { DiscardedWrite } from '../../history/discarded-writes.js'
-import type { Failure } from '../../history/failures.js'
-import type { MemberHistory } from '../../history/member-history.js'
-import { NEVER, type ReadHistory } from '../../history/read-history.js'
-import type { RejectedWrite } from '../../history/rejected-writes.js'
+import { isInternalTopic } from '../../../../broker/internal-topic.ts'
+import { partitionName, type TopicPartition } from '../../../../protocol/topic-partition.ts'
+import { groupBy } from '../../../../util/group-by.ts'
+import { isBrokerClientId } from '../../../capture/inter-broker.ts'
+import { mayBelongTo } from '../../attribution.ts'
+import { COMMAND_CLIENT_ID } from '../../history/access-history.ts'
+import type { ClientHistory } from '../../history/client-history.ts'
+import type { ConnectionHistory } from '../../history/connection-history.ts'
+import type { DiscardedWrite } from '../../history/discarded-writes.ts'
+import type { Failure } from '../../history/failures.ts'
+import type { MemberHistory } from '../../history/member-history.ts'
+import { NEVER, type ReadHistory } from '../../history/read-history.ts'
+import type { RejectedWrite } from '../../history/rejected-writes.ts'
 
 export { COMMAND_CLIENT_ID }
 
@@ -32,6 +32,10 @@ export class HistoryView {
   /** By group id, in the order of their latest assignments. */
   readonly members: ReadonlyMap<string, readonly MemberHistory[]>
   readonly #readers: ReadonlyMap<string, readonly Reader[]>
+  private readonly histories: readonly ClientHistory[]
+  readonly topicName: (topic: string) => string
+  private readonly sinceMs
+  readonly isFormerId: (topic: string) => boolean
 
   /**
    * @param topicName converts a topic id to its name, and returns any other text unchanged
@@ -39,11 +43,15 @@ export class HistoryView {
    * @param isFormerId tests for the id of a topic that no longer exists, although its name may
    */
   constructor(
-    private readonly histories: readonly ClientHistory[],
-    readonly topicName: (topic: string) => string,
-    private readonly sinceMs = Number.NEGATIVE_INFINITY,
-    readonly isFormerId: (topic: string) => boolean = () => false,
+    histories: readonly ClientHistory[],
+    topicName: (topic: string) => string,
+    sinceMs = Number.NEGATIVE_INFINITY,
+    isFormerId: (topic: string) => boolean = () => false,
   ) {
+    this.histories = histories
+    this.topicName = topicName
+    this.sinceMs = sinceMs
+    this.isFormerId = isFormerId
     this.isRecorded = histories.length > 0
     this.connections = histories
       .flatMap(({ connections }) => connections)

@@ -1,5 +1,5 @@
-import type { JournalEntry } from '../../journal-entry.js'
-import type { HasFault } from './evidence.js'
+import type { JournalEntry } from '../../journal-entry.ts'
+import type { HasFault } from './evidence.ts'
 
 /** Selects the entries of an API, and of a failure if there is one. */
 export const entriesOf = (

@@ -1,16 +1,16 @@
 // Reduces journal entries to the writes, deliveries and commits of each partition.
 
-import { fetchingReplica } from '../../../../protocol/fetch-replica.js'
-import { batchSize, HEADER_SIZE, MAGIC_V2, magic } from '../../../../protocol/records/batch.js'
-import type { FetchRequest, FetchResponse } from '../../../../protocol/schema/fetch.js'
+import { fetchingReplica } from '../../../../protocol/fetch-replica.ts'
+import { batchSize, HEADER_SIZE, MAGIC_V2, magic } from '../../../../protocol/records/batch.ts'
+import type { FetchRequest, FetchResponse } from '../../../../protocol/schema/fetch.ts'
 import type {
   OffsetCommitRequest,
   OffsetCommitResponse,
-} from '../../../../protocol/schema/offset-commit.js'
-import type { ProduceRequest, ProduceResponse } from '../../../../protocol/schema/produce.js'
-import { changesFetchSession, hasRecords } from '../../../capture/routine.js'
-import { appliedResponse } from '../../journal.js'
-import type { JournalEntry } from '../../journal-entry.js'
+} from '../../../../protocol/schema/offset-commit.ts'
+import type { ProduceRequest, ProduceResponse } from '../../../../protocol/schema/produce.ts'
+import { changesFetchSession, hasRecords } from '../../../capture/routine.ts'
+import { appliedResponse } from '../../journal.ts'
+import type { JournalEntry } from '../../journal-entry.ts'
 
 interface PartitionEvent {
   readonly entry: JournalEntry

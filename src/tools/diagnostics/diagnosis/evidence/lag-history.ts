@@ -1,7 +1,7 @@
-import { OffsetSamples } from '../../../admin/inspect/lag-rates.js'
-import type { GroupDetail, ReadPartition } from './group-detail.js'
-import { totalLag } from './group-lag.js'
-import { lagRows } from './lag-rows.js'
+import { OffsetSamples } from '../../../admin/inspect/lag-rates.ts'
+import type { GroupDetail, ReadPartition } from './group-detail.ts'
+import { totalLag } from './group-lag.ts'
+import { lagRows } from './lag-rows.ts'
 
 export const HISTORY_MS = 10 * 60_000
 /** The lag is compared between three periods of this length. */

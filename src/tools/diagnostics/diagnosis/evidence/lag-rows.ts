@@ -1,5 +1,5 @@
-import type { LagRow } from '../../../admin/inspect/lag-rates.js'
-import type { ReadPartition } from './group-detail.js'
+import type { LagRow } from '../../../admin/inspect/lag-rates.ts'
+import type { ReadPartition } from './group-detail.ts'
 
 /** Returns the partitions in which a group's position is known. */
 export const lagRows = (partitions: readonly ReadPartition[]): readonly LagRow[] =>

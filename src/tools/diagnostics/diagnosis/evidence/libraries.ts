@@ -1,6 +1,6 @@
 // Identifies the library of a client.
 
-import type { MemberHistory } from '../../history/member-history.js'
+import type { MemberHistory } from '../../history/member-history.ts'
 
 interface Signature {
   /** Matches the software name in ApiVersions (KIP-511), which not every library sends. */

@@ -1,12 +1,12 @@
-import type { ExpiredMember, GroupIncident } from '../../../../coordinator/group/group-incidents.js'
-import type { MemberConnections } from '../../../../coordinator/group/member-connections.js'
-import { formatDuration } from '../../../../util/format.js'
-import type { GroupDescription } from '../../../admin/views.js'
-import type { ClientHistory } from '../../history/client-history.js'
-import type { ShareDeliveries } from '../../inspect/share-deliveries.js'
-import type { LocalBrokers } from '../../local-broker.js'
-import { HistoryView } from './history-view.js'
-import { type ShareState, shareStateOf } from './share-state.js'
+import type { ExpiredMember, GroupIncident } from '../../../../coordinator/group/group-incidents.ts'
+import type { MemberConnections } from '../../../../coordinator/group/member-connections.ts'
+import { formatDuration } from '../../../../util/format.ts'
+import type { GroupDescription } from '../../../admin/views.ts'
+import type { ClientHistory } from '../../history/client-history.ts'
+import type { ShareDeliveries } from '../../inspect/share-deliveries.ts'
+import type { LocalBrokers } from '../../local-broker.ts'
+import { HistoryView } from './history-view.ts'
+import { type ShareState, shareStateOf } from './share-state.ts'
 
 /** An event or a state that the group coordinator has recorded. */
 export interface CoordinatorReport {

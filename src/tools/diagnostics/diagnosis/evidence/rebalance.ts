@@ -1,4 +1,4 @@
-import type { GroupApi, GroupExchange } from './group-exchanges.js'
+import type { GroupApi, GroupExchange } from './group-exchanges.ts'
 
 /** An arrow between a member and the coordinator in a sequence diagram. */
 export interface Arrow {

@@ -1,5 +1,5 @@
-import { yieldToEventLoop } from '../../../../env/time/scheduler.js'
-import { KafkaError } from '../../../../protocol/errors.js'
+import { yieldToEventLoop } from '../../../../env/time/scheduler.ts'
+import { KafkaError } from '../../../../protocol/errors.ts'
 import {
   baseOffset,
   batchesOf,
@@ -8,13 +8,13 @@ import {
   recordsCount,
   TimestampType,
   timestampType,
-} from '../../../../protocol/records/batch.js'
-import { contentBytes, recordsOf } from '../../../../protocol/records/record.js'
-import type { Brokers } from '../../../cluster-client/brokers.js'
-import { fetchPartition } from '../../../cluster-client/consumer/fetch.js'
-import { skipOlder } from '../../../cluster-client/consumer/record-search.js'
-import { fingerprintOf } from '../../history/rejected-writes.js'
-import type { PartitionState } from './topic-state.js'
+} from '../../../../protocol/records/batch.ts'
+import { contentBytes, recordsOf } from '../../../../protocol/records/record.ts'
+import type { Brokers } from '../../../cluster-client/brokers.ts'
+import { fetchPartition } from '../../../cluster-client/consumer/fetch.ts'
+import { skipOlder } from '../../../cluster-client/consumer/record-search.ts'
+import { fingerprintOf } from '../../history/rejected-writes.ts'
+import type { PartitionState } from './topic-state.ts'
 
 /** The limits for the reads of one diagnosis. */
 const MAX_PARTITIONS = 200
@@ -32,8 +32,11 @@ export class RecentRecords {
   #partitions = 0
   #offsets = 0
   #bytes = 0
+  private readonly brokers: Brokers
 
-  constructor(private readonly brokers: Brokers) {}
+  constructor(brokers: Brokers) {
+    this.brokers = brokers
+  }
 
   /** Returns undefined unless it can read every record that was written with at least this timestamp. */
   async since(

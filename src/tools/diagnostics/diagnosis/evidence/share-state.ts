@@ -1,8 +1,8 @@
-import { type OffsetRange, RecordState } from '../../../../broker/share/run-list.js'
-import type { TopicPartition } from '../../../../protocol/topic-partition.js'
-import { groupBy } from '../../../../util/group-by.js'
-import type { GroupDescription } from '../../../admin/views.js'
-import type { ShareDeliveries, SharedPartition } from '../../inspect/share-deliveries.js'
+import { type OffsetRange, RecordState } from '../../../../broker/share/run-list.ts'
+import type { TopicPartition } from '../../../../protocol/topic-partition.ts'
+import { groupBy } from '../../../../util/group-by.ts'
+import type { GroupDescription } from '../../../admin/views.ts'
+import type { ShareDeliveries, SharedPartition } from '../../inspect/share-deliveries.ts'
 
 /** The records that one member of a share group has acquired. */
 export interface AcquiredRecords {

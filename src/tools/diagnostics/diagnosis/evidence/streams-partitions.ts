@@ -1,11 +1,11 @@
 // A member of a streams group (KIP-1071) is assigned tasks. Its requests for offsets show their partitions.
 
-import { groupBy } from '../../../../util/group-by.js'
-import type { ConnectionHistory } from '../../history/connection-history.js'
-import type { MemberHistory } from '../../history/member-history.js'
-import { NEVER } from '../../history/read-history.js'
-import { type ConsumedPartition, consumedBy, type Evidence, statesOf } from './evidence.js'
-import type { HistoryView } from './history-view.js'
+import { groupBy } from '../../../../util/group-by.ts'
+import type { ConnectionHistory } from '../../history/connection-history.ts'
+import type { MemberHistory } from '../../history/member-history.ts'
+import { NEVER } from '../../history/read-history.ts'
+import { type ConsumedPartition, consumedBy, type Evidence, statesOf } from './evidence.ts'
+import type { HistoryView } from './history-view.ts'
 
 /** Returns the partitions that the recent members of streams groups have consumed. */
 export function streamsPartitions({

@@ -1,9 +1,9 @@
 // Relates the ids of deleted topics to their names.
 
-import type { MetadataResponse } from '../../../../protocol/schema/metadata.js'
-import { groupBy } from '../../../../util/group-by.js'
-import type { ClientHistory } from '../../history/client-history.js'
-import type { ConnectionHistory } from '../../history/connection-history.js'
+import type { MetadataResponse } from '../../../../protocol/schema/metadata.ts'
+import { groupBy } from '../../../../util/group-by.ts'
+import type { ClientHistory } from '../../history/client-history.ts'
+import type { ConnectionHistory } from '../../history/connection-history.ts'
 
 /** Topic names by id. */
 type Names = ReadonlyMap<string, string>

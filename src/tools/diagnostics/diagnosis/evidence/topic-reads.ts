@@ -1,6 +1,6 @@
-import { fetchingReplica } from '../../../../protocol/fetch-replica.js'
-import type { FetchRequest, FetchResponse } from '../../../../protocol/schema/fetch.js'
-import type { JournalEntry } from '../../journal-entry.js'
+import { fetchingReplica } from '../../../../protocol/fetch-replica.ts'
+import type { FetchRequest, FetchResponse } from '../../../../protocol/schema/fetch.ts'
+import type { JournalEntry } from '../../journal-entry.ts'
 
 /** Maximum number of topics to remember. Beyond it, every topic counts as read. */
 const MAX_TOPICS = 10_000

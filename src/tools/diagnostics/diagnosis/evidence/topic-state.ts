@@ -1,16 +1,16 @@
-import type { MetadataResponse } from '../../../../protocol/schema/metadata.js'
-import type { TopicPartition } from '../../../../protocol/topic-partition.js'
+import type { MetadataResponse } from '../../../../protocol/schema/metadata.ts'
+import type { TopicPartition } from '../../../../protocol/topic-partition.ts'
 import {
   PartitionMap,
   type PartitionOffsets,
   partitionIndexes,
   partitionOffsets,
-} from '../../../admin/inspect/offsets.js'
-import type { Brokers } from '../../../cluster-client/brokers.js'
-import type { Isolation } from '../../../cluster-client/consumer/fetch.js'
-import { ignoreDamage } from '../../../cluster-client/consumer/fetched-records.js'
-import { PartitionScan } from '../../../cluster-client/consumer/partition-scan.js'
-import { fetchMetadata } from '../../../cluster-client/metadata.js'
+} from '../../../admin/inspect/offsets.ts'
+import type { Brokers } from '../../../cluster-client/brokers.ts'
+import type { Isolation } from '../../../cluster-client/consumer/fetch.ts'
+import { ignoreDamage } from '../../../cluster-client/consumer/fetched-records.ts'
+import { PartitionScan } from '../../../cluster-client/consumer/partition-scan.ts'
+import { fetchMetadata } from '../../../cluster-client/metadata.ts'
 
 /** Maximum number of partitions whose offsets are queried. */
 const MAX_PARTITIONS = 5000

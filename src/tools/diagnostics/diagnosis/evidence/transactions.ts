@@ -1,26 +1,26 @@
-import { ErrorCode } from '../../../../protocol/errors.js'
+import { ErrorCode } from '../../../../protocol/errors.ts'
 import {
   DescribeProducersRequest,
   DescribeProducersResponse,
-} from '../../../../protocol/schema/describe-producers.js'
+} from '../../../../protocol/schema/describe-producers.ts'
 import {
   byTopicPartition,
   partitionName,
   type TopicPartition,
-} from '../../../../protocol/topic-partition.js'
-import { describeGroup, groupIdListing } from '../../../admin/inspect/groups.js'
+} from '../../../../protocol/topic-partition.ts'
+import { describeGroup, groupIdListing } from '../../../admin/inspect/groups.ts'
 import {
   broadcast,
   offsetsAt,
   type PartitionIndexes,
   partitionIndexes,
   partitionOffsets,
-} from '../../../admin/inspect/offsets.js'
-import { transactionListing } from '../../../admin/inspect/transactions.js'
-import type { GroupDescription, TransactionView } from '../../../admin/views.js'
-import type { Brokers } from '../../../cluster-client/brokers.js'
-import { EARLIEST } from '../../../cluster-client/list-offsets.js'
-import { fetchMetadata } from '../../../cluster-client/metadata.js'
+} from '../../../admin/inspect/offsets.ts'
+import { transactionListing } from '../../../admin/inspect/transactions.ts'
+import type { GroupDescription, TransactionView } from '../../../admin/views.ts'
+import type { Brokers } from '../../../cluster-client/brokers.ts'
+import { EARLIEST } from '../../../cluster-client/list-offsets.ts'
+import { fetchMetadata } from '../../../cluster-client/metadata.ts'
 
 /** Maximum number of partitions whose producers are queried. */
 export const MAX_PARTITIONS = 5000

@@ -1,9 +1,9 @@
 // Sentences about group members for the test report.
-import { listText } from '../../../../util/format.js'
-import type { JournalEntry } from '../../journal-entry.js'
-import type { LocalBrokers } from '../../local-broker.js'
-import type { GroupDetail } from '../evidence/group-detail.js'
-import { namesOf } from '../evidence/rebalance.js'
+import { listText } from '../../../../util/format.ts'
+import type { JournalEntry } from '../../journal-entry.ts'
+import type { LocalBrokers } from '../../local-broker.ts'
+import type { GroupDetail } from '../evidence/group-detail.ts'
+import { namesOf } from '../evidence/rebalance.ts'
 
 type Members = GroupDetail['members']
 

@@ -1,22 +1,22 @@
-import { type Clock, pause, type Timer } from '../../../../env/time/clock.js'
-import { formatDuration } from '../../../../util/format.js'
-import { groupListing } from '../../../admin/inspect/groups.js'
-import type { JournalEntry } from '../../journal-entry.js'
-import { isOverdue } from '../checks/captured-requests.js'
-import { journalFindings } from '../checks/journal.js'
-import { splitKeys } from '../checks/partitioners.js'
-import type { CommandTarget } from '../evidence/evidence.js'
+import { type Clock, pause, type Timer } from '../../../../env/time/clock.ts'
+import { formatDuration } from '../../../../util/format.ts'
+import { groupListing } from '../../../admin/inspect/groups.ts'
+import type { JournalEntry } from '../../journal-entry.ts'
+import { isOverdue } from '../checks/captured-requests.ts'
+import { journalFindings } from '../checks/journal.ts'
+import { splitKeys } from '../checks/partitioners.ts'
+import type { CommandTarget } from '../evidence/evidence.ts'
 import {
   type Evidence,
   type EvidenceSource,
   gatherEvidence,
   MAX_GROUPS,
-} from '../evidence/evidence.js'
-import { groupsByActivity } from '../evidence/group-activity.js'
-import { type GroupDetail, groupDetails } from '../evidence/group-detail.js'
-import { GROWTH_MS, HISTORY_MS, LagHistory, type LagPoint } from '../evidence/lag-history.js'
-import type { SubjectFinding } from '../rules/finding.js'
-import { type Diagnosis, diagnose } from './diagnose.js'
+} from '../evidence/evidence.ts'
+import { groupsByActivity } from '../evidence/group-activity.ts'
+import { type GroupDetail, groupDetails } from '../evidence/group-detail.ts'
+import { GROWTH_MS, HISTORY_MS, LagHistory, type LagPoint } from '../evidence/lag-history.ts'
+import type { SubjectFinding } from '../rules/finding.ts'
+import { type Diagnosis, diagnose } from './diagnose.ts'
 
 const SAMPLE_MS = 5000
 /** Both the timer and a diagnosis take samples. */
@@ -50,8 +50,11 @@ export class ProblemMonitor {
   #startedMs = 0
   #usedMs = 0
   #isClosed = false
+  private readonly options: MonitorOptions
 
-  constructor(private readonly options: MonitorOptions) {}
+  constructor(options: MonitorOptions) {
+    this.options = options
+  }
 
   close(): void {
     this.#isClosed = true

@@ -1,10 +1,10 @@
-import { groupBy } from '../../../../util/group-by.js'
-import type { Evidence } from '../evidence/evidence.js'
-import { bySeverity, type Finding, type Subject, type SubjectFinding } from '../rules/finding.js'
-import { factsOf, targetOptionsOf } from '../rules/remedies/facts.js'
-import { writeRemedy } from '../rules/remedies/remedy.js'
-import type { Rule } from '../rules/rule.js'
-import { NOTE_ORDER, RULES, type RuleName } from '../rules/rules.js'
+import { groupBy } from '../../../../util/group-by.ts'
+import type { Evidence } from '../evidence/evidence.ts'
+import { bySeverity, type Finding, type Subject, type SubjectFinding } from '../rules/finding.ts'
+import { factsOf, targetOptionsOf } from '../rules/remedies/facts.ts'
+import { writeRemedy } from '../rules/remedies/remedy.ts'
+import type { Rule } from '../rules/rule.ts'
+import { NOTE_ORDER, RULES, type RuleName } from '../rules/rules.ts'
 
 export const MAX_EVIDENCE = 8
 

@@ -1,4 +1,4 @@
-import type { Rule } from './rule.js'
+import type { Rule } from './rule.ts'
 
 /** Replaces the texts of `unreachable-broker`. */
 export const ADVERTISED_CONTROLLER = {

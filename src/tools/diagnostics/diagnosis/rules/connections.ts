@@ -1,5 +1,5 @@
-import { createAcls } from './remedies/security.js'
-import type { Rule } from './rule.js'
+import { createAcls } from './remedies/security.ts'
+import type { Rule } from './rule.ts'
 
 export const CONNECTION_RULES = {
   'tls-not-enabled': {

@@ -1,6 +1,6 @@
-import type { RemedyFacts } from './remedies/remedy.js'
-import type { Rule } from './rule.js'
-import { RULES, type RuleName } from './rules.js'
+import type { RemedyFacts } from './remedies/remedy.ts'
+import type { Rule } from './rule.ts'
+import { RULES, type RuleName } from './rules.ts'
 
 /** An observation about a client or a group. It names a cause only if the evidence proves it. */
 export interface Finding {

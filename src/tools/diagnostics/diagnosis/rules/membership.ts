@@ -1,5 +1,5 @@
-import { closeOnExit, keepSession, refreshAssignment } from './remedies/consumers.js'
-import type { Rule } from './rule.js'
+import { closeOnExit, keepSession, refreshAssignment } from './remedies/consumers.ts'
+import type { Rule } from './rule.ts'
 
 /** The symptoms of a member that fails or is removed. */
 export const MEMBER_SYMPTOMS = [

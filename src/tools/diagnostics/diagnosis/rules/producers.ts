@@ -1,6 +1,6 @@
-import { explainLag } from './remedies/consumers.js'
-import { useMurmur2 } from './remedies/producers.js'
-import type { Rule } from './rule.js'
+import { explainLag } from './remedies/consumers.ts'
+import { useMurmur2 } from './remedies/producers.ts'
+import type { Rule } from './rule.ts'
 
 export const PRODUCER_RULES = {
   'missing-topic': {

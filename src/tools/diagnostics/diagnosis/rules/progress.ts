@@ -1,4 +1,4 @@
-import { MEMBER_SYMPTOMS } from './membership.js'
+import { MEMBER_SYMPTOMS } from './membership.ts'
 import {
   commitProgress,
   explainLag,
@@ -7,8 +7,8 @@ import {
   installCodec,
   readFromStart,
   resumeFetching,
-} from './remedies/consumers.js'
-import type { Rule } from './rule.js'
+} from './remedies/consumers.ts'
+import type { Rule } from './rule.ts'
 
 export const PROGRESS_RULES = {
   'unsupported-codec': {

@@ -1,4 +1,4 @@
-import type { Remedy } from './remedies/remedy.js'
+import type { Remedy } from './remedies/remedy.ts'
 
 export interface Rule<Name extends string = string> {
   /**

@@ -1,15 +1,15 @@
 // Every rule of the diagnosis. The checks report findings under these names, and the console,
 // `samsa doctor` and the test report present them. A name is part of problem ids, so it is stable.
 
-import { CLUSTER_RULES } from './cluster.js'
-import { CONNECTION_RULES } from './connections.js'
-import { MEMBERSHIP_RULES } from './membership.js'
-import { PRODUCER_RULES } from './producers.js'
-import { PROGRESS_RULES } from './progress.js'
-import { REGISTRY_RULES } from './registry.js'
-import type { Rule } from './rule.js'
-import { SHARE_GROUP_RULES } from './share-groups.js'
-import { TRANSACTION_RULES } from './transactions.js'
+import { CLUSTER_RULES } from './cluster.ts'
+import { CONNECTION_RULES } from './connections.ts'
+import { MEMBERSHIP_RULES } from './membership.ts'
+import { PRODUCER_RULES } from './producers.ts'
+import { PROGRESS_RULES } from './progress.ts'
+import { REGISTRY_RULES } from './registry.ts'
+import type { Rule } from './rule.ts'
+import { SHARE_GROUP_RULES } from './share-groups.ts'
+import { TRANSACTION_RULES } from './transactions.ts'
 
 const DECLARED = {
   ...CLUSTER_RULES,

@@ -1,5 +1,5 @@
-import { readFromStart } from './remedies/consumers.js'
-import type { Rule } from './rule.js'
+import { readFromStart } from './remedies/consumers.ts'
+import type { Rule } from './rule.ts'
 
 export const SHARE_GROUP_RULES = {
   'delivery-limit': {

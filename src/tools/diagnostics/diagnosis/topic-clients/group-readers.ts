@@ -1,5 +1,5 @@
-import type { TopicGroups } from '../../../admin/inspect/topic-groups.js'
-import type { TopicReader } from './model.js'
+import type { TopicGroups } from '../../../admin/inspect/topic-groups.ts'
+import type { TopicReader } from './model.ts'
 
 /** Returns the groups of a topic as their coordinators report them, which works for any Kafka cluster. */
 export function groupReaders(groups: TopicGroups, topic: string): readonly TopicReader[] {

@@ -1,10 +1,10 @@
 // Finds the groups that started after the beginning of a partition, and so never received its earlier records.
 
-import { WorkBudget } from '../../../../env/time/scheduler.js'
-import type { GroupStart } from '../../../admin/inspect/topic-groups.js'
-import { NEVER } from '../../history/read-history.js'
-import { clientRuns } from '../activity/client-runs.js'
-import type { HistoryView } from '../evidence/history-view.js'
+import { WorkBudget } from '../../../../env/time/scheduler.ts'
+import type { GroupStart } from '../../../admin/inspect/topic-groups.ts'
+import { NEVER } from '../../history/read-history.ts'
+import { clientRuns } from '../activity/client-runs.ts'
+import type { HistoryView } from '../evidence/history-view.ts'
 
 /** The number of partitions that are examined before the event loop continues. */
 const UNITS_PER_SLICE = 2000

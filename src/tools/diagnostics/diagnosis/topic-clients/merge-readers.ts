@@ -1,4 +1,4 @@
-import { readerName, type TopicReader } from './model.js'
+import { readerName, type TopicReader } from './model.ts'
 
 /** Merges the reports about one topic's readers, by group or else by client id. */
 export function mergeReaders(reports: readonly TopicReader[]): readonly TopicReader[] {

@@ -1,6 +1,6 @@
 // The writers and readers of a topic, as the command and the console present them.
 
-import { formatDuration, listed } from '../../../../util/format.js'
+import { formatDuration, listed } from '../../../../util/format.ts'
 
 /** The producers with one client id. */
 export interface TopicWriter {

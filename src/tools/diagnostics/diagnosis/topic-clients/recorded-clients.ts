@@ -1,14 +1,14 @@
 // Indexes the client history by topic. `clientRuns` decides which group a fetch belongs to.
 
-import { WorkBudget } from '../../../../env/time/scheduler.js'
-import { listed } from '../../../../util/format.js'
-import type { ClientHistory } from '../../history/client-history.js'
-import { NEVER } from '../../history/read-history.js'
-import type { ClientRun } from '../activity/client-run.js'
-import { clientRuns } from '../activity/client-runs.js'
-import { isGroupCommand } from '../activity/context.js'
-import { COMMAND_CLIENT_ID, clientName, HistoryView, isOpen } from '../evidence/history-view.js'
-import type { HistoryPeriod, TopicReader, TopicWriter } from './model.js'
+import { WorkBudget } from '../../../../env/time/scheduler.ts'
+import { listed } from '../../../../util/format.ts'
+import type { ClientHistory } from '../../history/client-history.ts'
+import { NEVER } from '../../history/read-history.ts'
+import type { ClientRun } from '../activity/client-run.ts'
+import { clientRuns } from '../activity/client-runs.ts'
+import { isGroupCommand } from '../activity/context.ts'
+import { COMMAND_CLIENT_ID, clientName, HistoryView, isOpen } from '../evidence/history-view.ts'
+import type { HistoryPeriod, TopicReader, TopicWriter } from './model.ts'
 
 /** The number of topics or partitions that are examined before the event loop continues. */
 const UNITS_PER_SLICE = 2000

@@ -1,7 +1,7 @@
-import { withBadRequestErrors } from '../../../http/http-error.js'
-import { type Route, route } from '../../../http/route.js'
-import { anything, flag, list, nullable, object, oneOf, text } from '../../../http/schema.js'
-import type { ControlContext } from '../context.js'
+import { withBadRequestErrors } from '../../../http/http-error.ts'
+import { type Route, route } from '../../../http/route.ts'
+import { anything, flag, list, nullable, object, oneOf, text } from '../../../http/schema.ts'
+import type { ControlContext } from '../context.ts'
 
 const NeededResource = object({
   principal: text(),

@@ -1,12 +1,12 @@
-import type { Mutex } from '../../../../util/mutex.js'
-import { Done } from '../../../admin/models.js'
-import { HttpError, notFound, withBadRequestErrors } from '../../../http/http-error.js'
-import { type Route, route } from '../../../http/route.js'
-import { integer } from '../../../http/schema.js'
-import type { FaultKind } from '../../faults/fault-spec.js'
-import type { Duration } from '../../nodes/logical-clock.js'
-import type { ControlContext } from '../context.js'
-import { Advance, AdvertisedListeners, ClockModel, Health } from '../models.js'
+import type { Mutex } from '../../../../util/mutex.ts'
+import { Done } from '../../../admin/models.ts'
+import { HttpError, notFound, withBadRequestErrors } from '../../../http/http-error.ts'
+import { type Route, route } from '../../../http/route.ts'
+import { integer } from '../../../http/schema.ts'
+import type { FaultKind } from '../../faults/fault-spec.ts'
+import type { Duration } from '../../nodes/logical-clock.ts'
+import type { ControlContext } from '../context.ts'
+import { Advance, AdvertisedListeners, ClockModel, Health } from '../models.ts'
 
 /** Fault kinds that make the broker unavailable to all clients. */
 const OUTAGES: ReadonlySet<FaultKind> = new Set(['down', 'fenceBroker'])

@@ -1,12 +1,12 @@
-import type { Mutex } from '../../../../util/mutex.js'
-import { Done } from '../../../admin/models.js'
-import { HttpError, notFound, withBadRequestErrors } from '../../../http/http-error.js'
-import { type Route, route } from '../../../http/route.js'
-import { integer, number, object, oneOf, text } from '../../../http/schema.js'
-import type { ClusterBroker, RunningCluster } from '../../api/running-cluster.js'
-import type { ControlContext } from '../context.js'
-import { BrokerModel, Brokers } from '../models.js'
-import { timeoutMs, withDisconnectSignal, withTimeoutResponse } from './waits.js'
+import type { Mutex } from '../../../../util/mutex.ts'
+import { Done } from '../../../admin/models.ts'
+import { HttpError, notFound, withBadRequestErrors } from '../../../http/http-error.ts'
+import { type Route, route } from '../../../http/route.ts'
+import { integer, number, object, oneOf, text } from '../../../http/schema.ts'
+import type { ClusterBroker, RunningCluster } from '../../api/running-cluster.ts'
+import type { ControlContext } from '../context.ts'
+import { BrokerModel, Brokers } from '../models.ts'
+import { timeoutMs, withDisconnectSignal, withTimeoutResponse } from './waits.ts'
 
 /** Broker operations, by the last path segment. */
 const CHANGES = {

@@ -1,12 +1,12 @@
-import { Done } from '../../../admin/models.js'
-import { badRequest, notFound, withBadRequestErrors } from '../../../http/http-error.js'
-import { type Route, route } from '../../../http/route.js'
-import { integer, object, text } from '../../../http/schema.js'
-import type { FaultSpec } from '../../faults/fault-spec.js'
-import type { Fault } from '../../faults/faults.js'
-import type { ControlContext } from '../context.js'
-import { Evicted, FaultModel, FaultSpecModel, Faults, Rebalanced, Redelivered } from '../models.js'
-import { timeoutMs, withTimeoutResponse } from './waits.js'
+import { Done } from '../../../admin/models.ts'
+import { badRequest, notFound, withBadRequestErrors } from '../../../http/http-error.ts'
+import { type Route, route } from '../../../http/route.ts'
+import { integer, object, text } from '../../../http/schema.ts'
+import type { FaultSpec } from '../../faults/fault-spec.ts'
+import type { Fault } from '../../faults/faults.ts'
+import type { ControlContext } from '../context.ts'
+import { Evicted, FaultModel, FaultSpecModel, Faults, Rebalanced, Redelivered } from '../models.ts'
+import { timeoutMs, withTimeoutResponse } from './waits.ts'
 
 export const faultRoutes = (): readonly Route<ControlContext>[] => [
   route({

@@ -1,4 +1,4 @@
-import { ErrorCode, KafkaError } from '../../../../protocol/errors.js'
+import { ErrorCode, KafkaError } from '../../../../protocol/errors.ts'
 import {
   CommittedOffsets,
   Done,
@@ -8,11 +8,11 @@ import {
   missingModel,
   NewOffsets,
   Transactions,
-} from '../../../admin/models.js'
-import { withBadRequestErrors } from '../../../http/http-error.js'
-import { type Route, route } from '../../../http/route.js'
-import { text } from '../../../http/schema.js'
-import type { ControlContext } from '../context.js'
+} from '../../../admin/models.ts'
+import { withBadRequestErrors } from '../../../http/http-error.ts'
+import { type Route, route } from '../../../http/route.ts'
+import { text } from '../../../http/schema.ts'
+import type { ControlContext } from '../context.ts'
 
 /** Routes for groups, committed offsets and transactions. */
 export const groupRoutes = (): readonly Route<ControlContext>[] => [

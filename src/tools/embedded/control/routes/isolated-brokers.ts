@@ -1,10 +1,10 @@
-import { notFound } from '../../../http/http-error.js'
-import { type Route, route } from '../../../http/route.js'
-import { integer, list, object, text } from '../../../http/schema.js'
-import { MAX_ISOLATED_BROKERS } from '../../api/isolated-brokers.js'
-import type { RunningBrokers } from '../../api/running-broker.js'
-import type { ControlContext } from '../context.js'
-import { DoneWithWarnings, warningsModel } from '../models.js'
+import { notFound } from '../../../http/http-error.ts'
+import { type Route, route } from '../../../http/route.ts'
+import { integer, list, object, text } from '../../../http/schema.ts'
+import { MAX_ISOLATED_BROKERS } from '../../api/isolated-brokers.ts'
+import type { RunningBrokers } from '../../api/running-broker.ts'
+import type { ControlContext } from '../context.ts'
+import { DoneWithWarnings, warningsModel } from '../models.ts'
 
 const IsolatedBroker = object(
   {

@@ -1,20 +1,20 @@
-import { ApiKey, type ApiName } from '../../../../protocol/api-keys.js'
-import { ErrorCode, type ErrorName } from '../../../../protocol/errors.js'
-import { Done } from '../../../admin/models.js'
-import { clientWarnings } from '../../../diagnostics/diagnosis/checks/warnings/client-warnings.js'
-import { historyEvidence } from '../../../diagnostics/diagnosis/evidence/evidence.js'
-import { HTTP_SELECTOR, type HttpSelector } from '../../../diagnostics/http-selector.js'
+import { ApiKey, type ApiName } from '../../../../protocol/api-keys.ts'
+import { ErrorCode, type ErrorName } from '../../../../protocol/errors.ts'
+import { Done } from '../../../admin/models.ts'
+import { clientWarnings } from '../../../diagnostics/diagnosis/checks/warnings/client-warnings.ts'
+import { historyEvidence } from '../../../diagnostics/diagnosis/evidence/evidence.ts'
+import { HTTP_SELECTOR, type HttpSelector } from '../../../diagnostics/http-selector.ts'
 import type {
   JournalEntry,
   JournalError,
   JournalFilter,
-} from '../../../diagnostics/journal-entry.js'
-import { withBadRequestErrors } from '../../../http/http-error.js'
-import { toJsonValue } from '../../../http/json.js'
-import { type Route, route } from '../../../http/route.js'
-import { either, flag, integer, matching, oneOf, text } from '../../../http/schema.js'
-import type { ControlContext } from '../context.js'
-import { Entries, type Entry, Warnings } from '../models.js'
+} from '../../../diagnostics/journal-entry.ts'
+import { withBadRequestErrors } from '../../../http/http-error.ts'
+import { toJsonValue } from '../../../http/json.ts'
+import { type Route, route } from '../../../http/route.ts'
+import { either, flag, integer, matching, oneOf, text } from '../../../http/schema.ts'
+import type { ControlContext } from '../context.ts'
+import { Entries, type Entry, Warnings } from '../models.ts'
 
 const DEFAULT_MAX_ENTRIES = 1000
 

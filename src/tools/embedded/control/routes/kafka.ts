@@ -1,10 +1,10 @@
-import { addressText } from '../../../../env/net/address-text.js'
-import { NotRunningError } from '../../../diagnostics/local-broker.js'
-import { HttpError } from '../../../http/http-error.js'
-import { type Route, route } from '../../../http/route.js'
-import { integer } from '../../../http/schema.js'
-import type { ControlContext } from '../context.js'
-import { BINARY_TYPE, KAFKA_PATH, TIME_BYTES } from '../endpoint.js'
+import { addressText } from '../../../../env/net/address-text.ts'
+import { NotRunningError } from '../../../diagnostics/local-broker.ts'
+import { HttpError } from '../../../http/http-error.ts'
+import { type Route, route } from '../../../http/route.ts'
+import { integer } from '../../../http/schema.ts'
+import type { ControlContext } from '../context.ts'
+import { BINARY_TYPE, KAFKA_PATH, TIME_BYTES } from '../endpoint.ts'
 
 /** The ways in which a command reaches the brokers. */
 export interface KafkaEntry {

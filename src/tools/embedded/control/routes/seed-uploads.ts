@@ -1,13 +1,13 @@
-import type { Mutex } from '../../../../util/mutex.js'
-import { Done } from '../../../admin/models.js'
-import { HttpError, notFound, withBadRequestErrors } from '../../../http/http-error.js'
-import { type Route, route } from '../../../http/route.js'
-import { object, text } from '../../../http/schema.js'
-import { bytesOf } from '../../../record-io/values/seed-value.js'
-import { readSeed } from '../../seed/seed-file.js'
-import { memoryStorage, type SeedStorage } from '../../seed/seed-storage.js'
-import type { ControlContext } from '../context.js'
-import { Seeded, SeedUpload } from '../models.js'
+import type { Mutex } from '../../../../util/mutex.ts'
+import { Done } from '../../../admin/models.ts'
+import { HttpError, notFound, withBadRequestErrors } from '../../../http/http-error.ts'
+import { type Route, route } from '../../../http/route.ts'
+import { object, text } from '../../../http/schema.ts'
+import { bytesOf } from '../../../record-io/values/seed-value.ts'
+import { readSeed } from '../../seed/seed-file.ts'
+import { memoryStorage, type SeedStorage } from '../../seed/seed-storage.ts'
+import type { ControlContext } from '../context.ts'
+import { Seeded, SeedUpload } from '../models.ts'
 
 /** Beyond these limits on all uploads together, the oldest are evicted: their clients may have exited. */
 const MAX_UPLOADS = 64
@@ -70,8 +70,11 @@ interface Upload {
 export class SeedUploads {
   readonly #uploads = new Map<string, Upload>()
   #lastId = 0
+  private readonly maxBytes
 
-  constructor(private readonly maxBytes = MAX_UPLOAD_BYTES) {}
+  constructor(maxBytes = MAX_UPLOAD_BYTES) {
+    this.maxBytes = maxBytes
+  }
 
   create(): string {
     const id = String(++this.#lastId)

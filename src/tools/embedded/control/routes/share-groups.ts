@@ -1,10 +1,10 @@
-import { CommittedOffsets, DEFAULT_MAX_RECORDS, NewOffsets } from '../../../admin/models.js'
-import { withBadRequestErrors } from '../../../http/http-error.js'
-import { type Route, route } from '../../../http/route.js'
-import { integer, object, text } from '../../../http/schema.js'
-import type { ControlContext } from '../context.js'
-import { Expired, ShareRecords, shareRecordModel, shareRecordQuery } from '../models.js'
-import { stringifyRecords } from '../records-json.js'
+import { CommittedOffsets, DEFAULT_MAX_RECORDS, NewOffsets } from '../../../admin/models.ts'
+import { withBadRequestErrors } from '../../../http/http-error.ts'
+import { type Route, route } from '../../../http/route.ts'
+import { integer, object, text } from '../../../http/schema.ts'
+import type { ControlContext } from '../context.ts'
+import { Expired, ShareRecords, shareRecordModel, shareRecordQuery } from '../models.ts'
+import { stringifyRecords } from '../records-json.ts'
 
 /** Routes specific to share groups. The group routes also apply to them. */
 export const shareGroupRoutes = (): readonly Route<ControlContext>[] => [

@@ -1,10 +1,10 @@
-import type { Mutex } from '../../../../util/mutex.js'
-import { notFound } from '../../../http/http-error.js'
-import { type Route, route } from '../../../http/route.js'
-import { flag, integer, list, object, oneOf, text } from '../../../http/schema.js'
-import { RESET_MODES } from '../../api/test-scopes.js'
-import type { ControlContext } from '../context.js'
-import { DoneWithWarnings, warningFields, warningsModel } from '../models.js'
+import type { Mutex } from '../../../../util/mutex.ts'
+import { notFound } from '../../../http/http-error.ts'
+import { type Route, route } from '../../../http/route.ts'
+import { flag, integer, list, object, oneOf, text } from '../../../http/schema.ts'
+import { RESET_MODES } from '../../api/test-scopes.ts'
+import type { ControlContext } from '../context.ts'
+import { DoneWithWarnings, warningFields, warningsModel } from '../models.ts'
 
 const Report = object({
   text: text('The sections, formatted for a terminal.'),

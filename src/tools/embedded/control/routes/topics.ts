@@ -1,7 +1,7 @@
-import { ConfigResourceType } from '../../../../metadata/config/resource.js'
-import { ErrorCode, KafkaError } from '../../../../protocol/errors.js'
-import { configTexts } from '../../../admin/config-texts.js'
-import { withHeapLimit } from '../../../admin/inspect/topic-records.js'
+import { ConfigResourceType } from '../../../../metadata/config/resource.ts'
+import { ErrorCode, KafkaError } from '../../../../protocol/errors.ts'
+import { configTexts } from '../../../admin/config-texts.ts'
+import { withHeapLimit } from '../../../admin/inspect/topic-records.ts'
 import {
   DEFAULT_MAX_RECORDS,
   Done,
@@ -12,18 +12,18 @@ import {
   Topic,
   Topics,
   topicSummary,
-} from '../../../admin/models.js'
-import type { RecordView, TopicView } from '../../../admin/views.js'
-import { withBadRequestErrors } from '../../../http/http-error.js'
-import { type Route, route } from '../../../http/route.js'
-import { either, integer, oneOf, text } from '../../../http/schema.js'
-import { parseWithRecords } from '../../../record-io/values/exact-records.js'
-import type { RecordSeed } from '../../../record-io/values/record-seed.js'
-import { withNumericTimes } from '../../api/query-times.js'
-import { nearestOf } from '../../checks/summaries.js'
-import type { ControlContext } from '../context.js'
-import { decode, MAX_RECORDS, NewRecords, RecordPage } from '../models.js'
-import { stringifyRecords } from '../records-json.js'
+} from '../../../admin/models.ts'
+import type { RecordView, TopicView } from '../../../admin/views.ts'
+import { withBadRequestErrors } from '../../../http/http-error.ts'
+import { type Route, route } from '../../../http/route.ts'
+import { either, integer, oneOf, text } from '../../../http/schema.ts'
+import { parseWithRecords } from '../../../record-io/values/exact-records.ts'
+import type { RecordSeed } from '../../../record-io/values/record-seed.ts'
+import { withNumericTimes } from '../../api/query-times.ts'
+import { nearestOf } from '../../checks/summaries.ts'
+import type { ControlContext } from '../context.ts'
+import { decode, MAX_RECORDS, NewRecords, RecordPage } from '../models.ts'
+import { stringifyRecords } from '../records-json.ts'
 
 const time = (description: string) =>
   either(

@@ -1,22 +1,22 @@
-import { withHeapLimit } from '../../../admin/inspect/topic-records.js'
+import { withHeapLimit } from '../../../admin/inspect/topic-records.ts'
 import {
   CommittedOffset,
   Group,
   GroupStateModel,
   Records,
   recordModel,
-} from '../../../admin/models.js'
-import { entryMatcher } from '../../../diagnostics/journal.js'
-import { HttpError, withBadRequestErrors } from '../../../http/http-error.js'
-import { type Call, type Route, route } from '../../../http/route.js'
-import { flag, integer, list, object, text } from '../../../http/schema.js'
-import type { WaitOptions } from '../../api/expectations.js'
-import { MAX_SETTLE_MS } from '../../api/processing-waits.js'
-import { withNumericTimes } from '../../api/query-times.js'
-import type { WaitFinding } from '../../api/test-warnings.js'
-import { WaitTimeoutError } from '../../checks/errors.js'
-import { DEFAULT_WAIT_MS } from '../../checks/wait-timeout.js'
-import type { ControlContext } from '../context.js'
+} from '../../../admin/models.ts'
+import { entryMatcher } from '../../../diagnostics/journal.ts'
+import { HttpError, withBadRequestErrors } from '../../../http/http-error.ts'
+import { type Call, type Route, route } from '../../../http/route.ts'
+import { flag, integer, list, object, text } from '../../../http/schema.ts'
+import type { WaitOptions } from '../../api/expectations.ts'
+import { MAX_SETTLE_MS } from '../../api/processing-waits.ts'
+import { withNumericTimes } from '../../api/query-times.ts'
+import type { WaitFinding } from '../../api/test-warnings.ts'
+import { WaitTimeoutError } from '../../checks/errors.ts'
+import { DEFAULT_WAIT_MS } from '../../checks/wait-timeout.ts'
+import type { ControlContext } from '../context.ts'
 import {
   DoneWithWarnings,
   Entry,
@@ -24,10 +24,10 @@ import {
   ShareRecords,
   shareRecordModel,
   shareRecordQuery,
-} from '../models.js'
-import { stringifyRecords } from '../records-json.js'
-import { entryModel, journalFilter } from './journal.js'
-import { recordQuery } from './topics.js'
+} from '../models.ts'
+import { stringifyRecords } from '../records-json.ts'
+import { entryModel, journalFilter } from './journal.ts'
+import { recordQuery } from './topics.ts'
 
 /** Node's fetch and other HTTP clients time out after five minutes. */
 const MAX_WAIT_MS = 240_000

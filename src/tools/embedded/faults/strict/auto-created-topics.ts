@@ -1,12 +1,12 @@
-import type { Clock } from '../../../../env/time/clock.js'
-import type { Peer, RequestContext } from '../../../../network/handler.js'
-import type { Proceed } from '../../../../network/interceptor.js'
-import { ApiKey } from '../../../../protocol/api-keys.js'
-import { ZERO_UUID } from '../../../../protocol/codec/index.js'
-import { ErrorCode } from '../../../../protocol/errors.js'
-import type { MetadataRequest, MetadataResponse } from '../../../../protocol/schema/metadata.js'
-import { ExpiringStates, PendingCreation } from './lifetimes.js'
-import { mapResponse, type Result, type StrictCall, type TransientState } from './strict-call.js'
+import type { Clock } from '../../../../env/time/clock.ts'
+import type { Peer, RequestContext } from '../../../../network/handler.ts'
+import type { Proceed } from '../../../../network/interceptor.ts'
+import { ApiKey } from '../../../../protocol/api-keys.ts'
+import { ZERO_UUID } from '../../../../protocol/codec/index.ts'
+import { ErrorCode } from '../../../../protocol/errors.ts'
+import type { MetadataRequest, MetadataResponse } from '../../../../protocol/schema/metadata.ts'
+import { ExpiringStates, PendingCreation } from './lifetimes.ts'
+import { mapResponse, type Result, type StrictCall, type TransientState } from './strict-call.ts'
 
 /** The fields of a topic that a broker does not know, in Metadata and DescribeTopicPartitions. */
 export const UNKNOWN_TOPIC = {
@@ -21,11 +21,13 @@ export const UNKNOWN_TOPIC = {
  */
 class TopicCreation {
   #bootstrapRequests = 0
+  private readonly pending: PendingCreation
+  private readonly bootstrap: Peer
 
-  constructor(
-    private readonly pending: PendingCreation,
-    private readonly bootstrap: Peer,
-  ) {}
+  constructor(pending: PendingCreation, bootstrap: Peer) {
+    this.pending = pending
+    this.bootstrap = bootstrap
+  }
 
   fails({ clientId, peer }: RequestContext): boolean {
     if (peer === this.bootstrap) this.#bootstrapRequests++
@@ -40,8 +42,10 @@ class TopicCreation {
 /** Reports a topic as unknown to the Metadata request that creates it, and until a client retries. */
 export class AutoCreatedTopics implements TransientState {
   readonly #creations: ExpiringStates<TopicCreation>
+  private readonly clock: Clock
 
-  constructor(private readonly clock: Clock) {
+  constructor(clock: Clock) {
+    this.clock = clock
     this.#creations = new ExpiringStates(clock)
   }
 

@@ -1,24 +1,24 @@
-import { partitionKey } from '../../../../broker/fetch/fetch-session.js'
-import type { Clock } from '../../../../env/time/clock.js'
-import type { Peer } from '../../../../network/handler.js'
-import type { Proceed } from '../../../../network/interceptor.js'
-import { ApiKey } from '../../../../protocol/api-keys.js'
-import { ErrorCode } from '../../../../protocol/errors.js'
-import type { EndTxnResponse } from '../../../../protocol/schema/end-txn.js'
+import { partitionKey } from '../../../../broker/fetch/fetch-session.ts'
+import type { Clock } from '../../../../env/time/clock.ts'
+import type { Peer } from '../../../../network/handler.ts'
+import type { Proceed } from '../../../../network/interceptor.ts'
+import { ApiKey } from '../../../../protocol/api-keys.ts'
+import { ErrorCode } from '../../../../protocol/errors.ts'
+import type { EndTxnResponse } from '../../../../protocol/schema/end-txn.ts'
 import type {
   ListOffsetsRequest,
   ListOffsetsResponse,
-} from '../../../../protocol/schema/list-offsets.js'
+} from '../../../../protocol/schema/list-offsets.ts'
 import {
   OffsetFetchRequest,
   OffsetFetchResponse,
-} from '../../../../protocol/schema/offset-fetch.js'
-import type { ProduceResponse } from '../../../../protocol/schema/produce.js'
+} from '../../../../protocol/schema/offset-fetch.ts'
+import type { ProduceResponse } from '../../../../protocol/schema/produce.ts'
 import type {
   TxnOffsetCommitRequest,
   TxnOffsetCommitResponse,
-} from '../../../../protocol/schema/txn-offset-commit.js'
-import { ExpiringStates } from './lifetimes.js'
+} from '../../../../protocol/schema/txn-offset-commit.ts'
+import { ExpiringStates } from './lifetimes.ts'
 import {
   mapResponse,
   type Result,
@@ -26,7 +26,7 @@ import {
   type StrictCall,
   type TransientState,
   topicNameOf,
-} from './strict-call.js'
+} from './strict-call.ts'
 
 const CAUSE = 'the previous transaction was still completing'
 /** The default of `transaction.max.timeout.ms`. */

@@ -1,6 +1,6 @@
-import { PooledResponse } from '../../../../network/handler.js'
-import { ApiKey } from '../../../../protocol/api-keys.js'
-import { type StrictCall, topicNameOf } from './strict-call.js'
+import { PooledResponse } from '../../../../network/handler.ts'
+import { ApiKey } from '../../../../protocol/api-keys.ts'
+import { type StrictCall, topicNameOf } from './strict-call.ts'
 
 const TOPIC_RESOURCE = 2
 /** The APIs for which only a ready leader succeeds. */

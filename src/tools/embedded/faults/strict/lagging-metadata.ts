@@ -1,32 +1,32 @@
-import { TopicView } from '../../../../broker/cluster/metadata-view.js'
-import type { Clock } from '../../../../env/time/clock.js'
-import type { TopicImage } from '../../../../metadata/topic.js'
-import type { Proceed } from '../../../../network/interceptor.js'
-import { ApiKey } from '../../../../protocol/api-keys.js'
-import { ErrorCode } from '../../../../protocol/errors.js'
-import type { CreateTopicsResponse } from '../../../../protocol/schema/create-topics.js'
+import { TopicView } from '../../../../broker/cluster/metadata-view.ts'
+import type { Clock } from '../../../../env/time/clock.ts'
+import type { TopicImage } from '../../../../metadata/topic.ts'
+import type { Proceed } from '../../../../network/interceptor.ts'
+import { ApiKey } from '../../../../protocol/api-keys.ts'
+import { ErrorCode } from '../../../../protocol/errors.ts'
+import type { CreateTopicsResponse } from '../../../../protocol/schema/create-topics.ts'
 import type {
   DeleteTopicsRequest,
   DeleteTopicsResponse,
-} from '../../../../protocol/schema/delete-topics.js'
+} from '../../../../protocol/schema/delete-topics.ts'
 import {
   DescribeConfigsRequest,
   DescribeConfigsResponse,
-} from '../../../../protocol/schema/describe-configs.js'
+} from '../../../../protocol/schema/describe-configs.ts'
 import type {
   IncrementalAlterConfigsRequest,
   IncrementalAlterConfigsResponse,
-} from '../../../../protocol/schema/incremental-alter-configs.js'
-import type { MetadataRequest, MetadataResponse } from '../../../../protocol/schema/metadata.js'
-import { UNKNOWN_TOPIC } from './auto-created-topics.js'
-import { ExpiringStates } from './lifetimes.js'
+} from '../../../../protocol/schema/incremental-alter-configs.ts'
+import type { MetadataRequest, MetadataResponse } from '../../../../protocol/schema/metadata.ts'
+import { UNKNOWN_TOPIC } from './auto-created-topics.ts'
+import { ExpiringStates } from './lifetimes.ts'
 import {
   mapResponse,
   type Result,
   type StrictCall,
   type TransientState,
   topicNameOf,
-} from './strict-call.js'
+} from './strict-call.ts'
 
 const CAUSE = 'the broker had not received the change to the topic yet'
 const TOPIC_RESOURCE = 2

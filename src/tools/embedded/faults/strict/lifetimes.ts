@@ -1,4 +1,4 @@
-import type { Clock } from '../../../../env/time/clock.js'
+import type { Clock } from '../../../../env/time/clock.ts'
 
 /**
  * Time in ms after which a state ends even if no request has observed it. Otherwise a client could get an
@@ -16,12 +16,14 @@ const MAX_STATES = 10_000
 /** Transient states by key, which expire. */
 export class ExpiringStates<State> {
   readonly #entries = new Map<string, { readonly state: State; readonly endMs: number }>()
+  private readonly clock: Clock
+  private readonly expiryMs
 
   /** @param clock the pacing clock */
-  constructor(
-    private readonly clock: Clock,
-    private readonly expiryMs = EXPIRY_MS,
-  ) {}
+  constructor(clock: Clock, expiryMs = EXPIRY_MS) {
+    this.clock = clock
+    this.expiryMs = expiryMs
+  }
 
   get isEmpty(): boolean {
     this.#evict()
@@ -64,8 +66,10 @@ export class PendingCreation {
   readonly #clientIds = new Set<string | null>()
   #earliestEndMs: number
   #isComplete = false
+  private readonly clock: Clock
 
-  constructor(private readonly clock: Clock) {
+  constructor(clock: Clock) {
+    this.clock = clock
     this.#earliestEndMs = clock.monotonicMs() + MIN_BACKOFF_MS
   }
 

@@ -1,18 +1,18 @@
-import type { Clock } from '../../../../env/time/clock.js'
-import type { Proceed } from '../../../../network/interceptor.js'
-import { ApiKey } from '../../../../protocol/api-keys.js'
-import { ErrorCode } from '../../../../protocol/errors.js'
-import type { FindCoordinatorRequest } from '../../../../protocol/schema/find-coordinator.js'
-import type { InitProducerIdRequest } from '../../../../protocol/schema/init-producer-id.js'
-import { errorCodesIn } from '../../../cluster-client/response-errors.js'
-import { ExpiringStates, PendingCreation } from './lifetimes.js'
+import type { Clock } from '../../../../env/time/clock.ts'
+import type { Proceed } from '../../../../network/interceptor.ts'
+import { ApiKey } from '../../../../protocol/api-keys.ts'
+import { ErrorCode } from '../../../../protocol/errors.ts'
+import type { FindCoordinatorRequest } from '../../../../protocol/schema/find-coordinator.ts'
+import type { InitProducerIdRequest } from '../../../../protocol/schema/init-producer-id.ts'
+import { errorCodesIn } from '../../../cluster-client/response-errors.ts'
+import { ExpiringStates, PendingCreation } from './lifetimes.ts'
 import {
   mapResponse,
   type Result,
   refuse,
   type StrictCall,
   type TransientState,
-} from './strict-call.js'
+} from './strict-call.ts'
 
 /** Time in ms after the first lookup at which a coordinator is ready, however few requests it has received. */
 const STARTUP_EXPIRY_MS = 2000
@@ -50,8 +50,10 @@ export class StartingCoordinators implements TransientState {
   readonly #startups: ExpiringStates<Startup>
   readonly #startedKinds = new Set<string>()
   #hasProducerIds = false
+  private readonly clock: Clock
 
-  constructor(private readonly clock: Clock) {
+  constructor(clock: Clock) {
+    this.clock = clock
     this.#startups = new ExpiringStates(clock, STARTUP_EXPIRY_MS)
   }
 

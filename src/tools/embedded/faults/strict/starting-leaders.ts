@@ -1,9 +1,9 @@
-import { partitionKey } from '../../../../broker/fetch/fetch-session.js'
-import type { Clock } from '../../../../env/time/clock.js'
-import type { Peer } from '../../../../network/handler.js'
-import type { Proceed } from '../../../../network/interceptor.js'
-import { ApiKey } from '../../../../protocol/api-keys.js'
-import { ErrorCode } from '../../../../protocol/errors.js'
+import { partitionKey } from '../../../../broker/fetch/fetch-session.ts'
+import type { Clock } from '../../../../env/time/clock.ts'
+import type { Peer } from '../../../../network/handler.ts'
+import type { Proceed } from '../../../../network/interceptor.ts'
+import { ApiKey } from '../../../../protocol/api-keys.ts'
+import { ErrorCode } from '../../../../protocol/errors.ts'
 import {
   baseSequence,
   HEADER_SIZE,
@@ -12,21 +12,21 @@ import {
   magic,
   producerEpoch,
   producerId,
-} from '../../../../protocol/records/index.js'
+} from '../../../../protocol/records/index.ts'
 import type {
   CreatePartitionsRequest,
   CreatePartitionsResponse,
-} from '../../../../protocol/schema/create-partitions.js'
+} from '../../../../protocol/schema/create-partitions.ts'
 import type {
   CreateTopicsRequest,
   CreateTopicsResponse,
-} from '../../../../protocol/schema/create-topics.js'
-import type { ListOffsetsRequest } from '../../../../protocol/schema/list-offsets.js'
-import type { MetadataRequest } from '../../../../protocol/schema/metadata.js'
-import type { ProduceRequest } from '../../../../protocol/schema/produce.js'
-import { EntityReader } from '../entities.js'
-import { MessageSplitter, mergeMessages } from '../split.js'
-import { ExpiringStates, MIN_BACKOFF_MS } from './lifetimes.js'
+} from '../../../../protocol/schema/create-topics.ts'
+import type { ListOffsetsRequest } from '../../../../protocol/schema/list-offsets.ts'
+import type { MetadataRequest } from '../../../../protocol/schema/metadata.ts'
+import type { ProduceRequest } from '../../../../protocol/schema/produce.ts'
+import { EntityReader } from '../entities.ts'
+import { MessageSplitter, mergeMessages } from '../split.ts'
+import { ExpiringStates, MIN_BACKOFF_MS } from './lifetimes.ts'
 import {
   mapResponse,
   type Result,
@@ -34,7 +34,7 @@ import {
   type StrictCall,
   type TransientState,
   topicNameOf,
-} from './strict-call.js'
+} from './strict-call.ts'
 
 /** Time in ms that an idempotent producer has to repeat a rejected batch. */
 const RETRY_TIMEOUT_MS = 10_000

@@ -1,8 +1,8 @@
-import type { MetadataImage } from '../../../../metadata/image.js'
-import type { Exchange, Proceed } from '../../../../network/interceptor.js'
-import { type ErrorCode, KafkaError } from '../../../../protocol/errors.js'
-import { isPromise } from '../../../../util/is-promise.js'
-import type { LocalBroker } from '../../../diagnostics/local-broker.js'
+import type { MetadataImage } from '../../../../metadata/image.ts'
+import type { Exchange, Proceed } from '../../../../network/interceptor.ts'
+import { type ErrorCode, KafkaError } from '../../../../protocol/errors.ts'
+import { isPromise } from '../../../../util/is-promise.ts'
+import type { LocalBroker } from '../../../diagnostics/local-broker.ts'
 
 export type Result = ReturnType<Proceed>
 

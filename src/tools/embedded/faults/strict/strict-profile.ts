@@ -1,14 +1,14 @@
-import type { Clock } from '../../../../env/time/clock.js'
-import type { RequestContext } from '../../../../network/handler.js'
-import type { RequestInterceptor } from '../../../../network/interceptor.js'
-import type { LocalBroker } from '../../../diagnostics/local-broker.js'
-import { AutoCreatedTopics } from './auto-created-topics.js'
-import { CompletingTransactions } from './completing-transactions.js'
-import { confirmedTopics, LEADER_APIS } from './confirmed-topics.js'
-import { LaggingMetadata } from './lagging-metadata.js'
-import { StartingCoordinators } from './starting-coordinators.js'
-import { StartingLeaders } from './starting-leaders.js'
-import { mapResponse, type StrictCall } from './strict-call.js'
+import type { Clock } from '../../../../env/time/clock.ts'
+import type { RequestContext } from '../../../../network/handler.ts'
+import type { RequestInterceptor } from '../../../../network/interceptor.ts'
+import type { LocalBroker } from '../../../diagnostics/local-broker.ts'
+import { AutoCreatedTopics } from './auto-created-topics.ts'
+import { CompletingTransactions } from './completing-transactions.ts'
+import { confirmedTopics, LEADER_APIS } from './confirmed-topics.ts'
+import { LaggingMetadata } from './lagging-metadata.ts'
+import { StartingCoordinators } from './starting-coordinators.ts'
+import { StartingLeaders } from './starting-leaders.ts'
+import { mapResponse, type StrictCall } from './strict-call.ts'
 
 /** The client ids of brokers, controllers and the `samsa` command. */
 const OWN_CLIENT_ID = /^(samsa$|broker-\d+-|raft-client-\d+$)/
@@ -29,15 +29,19 @@ type States = ReturnType<typeof newStates>
  */
 export class StrictProfile {
   #states: States
+  private readonly clock: Clock
+  private readonly onTransient: (context: RequestContext, cause: string, topic?: string) => void
 
   /**
    * @param clock the pacing clock
    * @param onTransient called when a response shows a transient state
    */
   constructor(
-    private readonly clock: Clock,
-    private readonly onTransient: (context: RequestContext, cause: string, topic?: string) => void,
+    clock: Clock,
+    onTransient: (context: RequestContext, cause: string, topic?: string) => void,
   ) {
+    this.clock = clock
+    this.onTransient = onTransient
     this.#states = newStates(clock)
   }
 

@@ -1,32 +1,40 @@
-import type { RequestClient } from '../../../../client/node-client.js'
-import type { Acl } from '../../../../metadata/acl-index.js'
-import type { MetadataImage } from '../../../../metadata/image.js'
-import { ErrorCode, KafkaError } from '../../../../protocol/errors.js'
-import { type AclEnum, aclCode, aclName } from '../../../../security/acl/acl-codes.js'
-import { createAcls, deleteAcls } from '../../../admin/access.js'
-import type { Brokers } from '../../../cluster-client/brokers.js'
-import type { ClientHistory } from '../../../diagnostics/history/client-history.js'
+import type { RequestClient } from '../../../../client/node-client.ts'
+import type { Acl } from '../../../../metadata/acl-index.ts'
+import type { MetadataImage } from '../../../../metadata/image.ts'
+import { ErrorCode, KafkaError } from '../../../../protocol/errors.ts'
+import { type AclEnum, aclCode, aclName } from '../../../../security/acl/acl-codes.ts'
+import { createAcls, deleteAcls } from '../../../admin/access.ts'
+import type { Brokers } from '../../../cluster-client/brokers.ts'
+import type { ClientHistory } from '../../../diagnostics/history/client-history.ts'
 import {
   type AclBinding,
   type AclFilter,
   type AclRule,
   bindingsOf,
   filtersOf,
-} from '../../options/acl-rule.js'
-import type { NeededAcls, NeededAclsQuery } from '../../options/needed-acls.js'
-import type { Acls } from '../../options/security-options.js'
-import { neededAcls } from './needed-acls.js'
+} from '../../options/acl-rule.ts'
+import type { NeededAcls, NeededAclsQuery } from '../../options/needed-acls.ts'
+import type { Acls } from '../../options/security-options.ts'
+import { neededAcls } from './needed-acls.ts'
 
 const AUTHORIZER_DISABLED =
   'Authorization is disabled: start the broker with the acls option, which may be []'
 
 /** Manages the ACLs of in-process brokers. */
 export class BrokerAcls implements Acls {
+  private readonly brokers: () => Brokers
+  private readonly metadata: () => MetadataImage
+  private readonly histories: () => readonly ClientHistory[]
+
   constructor(
-    private readonly brokers: () => Brokers,
-    private readonly metadata: () => MetadataImage,
-    private readonly histories: () => readonly ClientHistory[],
-  ) {}
+    brokers: () => Brokers,
+    metadata: () => MetadataImage,
+    histories: () => readonly ClientHistory[],
+  ) {
+    this.brokers = brokers
+    this.metadata = metadata
+    this.histories = histories
+  }
 
   needed(query: NeededAclsQuery = {}): NeededAcls {
     return neededAcls(

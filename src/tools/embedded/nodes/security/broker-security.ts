@@ -1,22 +1,22 @@
-import { createHash } from '../../../../env/crypto.js'
-import { machineName } from '../../../../env/net/host.js'
-import { jaasText } from '../../../../protocol/java/jaas-text.js'
-import type { Authority } from '../../../../security/authority/authority.js'
+import { createHash } from '../../../../env/crypto.ts'
+import { machineName } from '../../../../env/net/host.ts'
+import { jaasText } from '../../../../protocol/java/jaas-text.ts'
+import type { Authority } from '../../../../security/authority/authority.ts'
 import {
   formatIamUsers,
   IAM_MECHANISMS,
   IAM_USERS,
   type IamUsers,
-} from '../../../../security/sasl/iam/users.js'
-import { bindingsOf } from '../../options/acl-rule.js'
+} from '../../../../security/sasl/iam/users.ts'
+import { bindingsOf } from '../../options/acl-rule.ts'
 import {
   CLIENT_CERTIFICATES,
   type ClientCertificates,
   type SecurityOptions,
   type TlsOptions,
-} from '../../options/security-options.js'
-import type { BrokerTls } from './certificate-faults.js'
-import { CertificateFaults } from './certificate-faults.js'
+} from '../../options/security-options.ts'
+import type { BrokerTls } from './certificate-faults.ts'
+import { CertificateFaults } from './certificate-faults.ts'
 import {
   authorizerSettings,
   type ClientAccess,
@@ -25,9 +25,9 @@ import {
   MECHANISMS,
   protocolOf,
   type SecurityProtocol,
-} from './client-access.js'
-import { moduleOf } from './client-settings.js'
-import { InMemoryUsers } from './users.js'
+} from './client-access.ts'
+import { moduleOf } from './client-settings.ts'
+import { InMemoryUsers } from './users.ts'
 
 /** Host names that local clients and clients in containers use. */
 const LOCAL_HOSTS = ['localhost', '127.0.0.1', '::1', 'host.docker.internal']
@@ -58,11 +58,12 @@ export class BrokerSecurity {
     const { tls = false } = options
     return new BrokerSecurity(options, tls === false ? undefined : await newTls(tls, authority))
   }
+  private readonly options: Options
+  readonly tls: BrokerTls | undefined
 
-  constructor(
-    private readonly options: Options,
-    readonly tls?: BrokerTls,
-  ) {
+  constructor(options: Options, tls?: BrokerTls) {
+    this.options = options
+    this.tls = tls
     const { users, iamUsers } = options
     const hasSasl = users !== undefined || iamUsers !== undefined
     this.users = hasSasl ? new InMemoryUsers(users) : undefined
@@ -253,7 +254,7 @@ const hostsOf = (tls: SecurityOptions['tls']): readonly string[] => [
 
 /** Loads the certificate generator on demand, because most brokers do not need it. */
 async function newTls(tls: true | TlsOptions, given?: Authority): Promise<BrokerTls> {
-  const { Authority } = await import('../../../../security/authority/authority.js')
+  const { Authority } = await import('../../../../security/authority/authority.ts')
   const authority = given ?? Authority.create()
   return { authority, server: authority.forServer(hostsOf(tls)) }
 }

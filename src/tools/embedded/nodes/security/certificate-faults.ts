@@ -1,8 +1,8 @@
-import type { SecureContext } from '../../../../env/net/tls.js'
-import { securityConfigs } from '../../../../metadata/config/broker/security.js'
-import { Config } from '../../../../metadata/config/config.js'
-import type { Authority, Identity } from '../../../../security/authority/authority.js'
-import type { CertificateProblem } from '../../faults/fault-spec.js'
+import type { SecureContext } from '../../../../env/net/tls.ts'
+import { securityConfigs } from '../../../../metadata/config/broker/security.ts'
+import { Config } from '../../../../metadata/config/config.ts'
+import type { Authority, Identity } from '../../../../security/authority/authority.ts'
+import type { CertificateProblem } from '../../faults/fault-spec.ts'
 
 /** A broker's certificate and the CA that signed it. */
 export interface BrokerTls {
@@ -27,8 +27,11 @@ const ELSEWHERE = ['elsewhere.example']
 /** Substitutes bad certificates for the broker's own. */
 export class CertificateFaults {
   readonly #shown = new Set<CertificateOverride>()
+  private readonly security: TlsSettings
 
-  constructor(private readonly security: TlsSettings) {}
+  constructor(security: TlsSettings) {
+    this.security = security
+  }
 
   /** Returns the TLS context for a new connection; undefined selects the broker's own. */
   readonly next = (): SecureContext | undefined => {
@@ -45,8 +48,8 @@ export class CertificateFaults {
     const { tls, hosts, settings } = this.security
     if (tls === undefined) throw new TypeError(WITHOUT_TLS)
     const { key, certificate } = await faulty(problem, tls, hosts)
-    const { secureContext } = await import('../../../../security/tls/secure-context.js')
-    const { configuredStores } = await import('../../../../security/tls/configured-stores.js')
+    const { secureContext } = await import('../../../../security/tls/secure-context.ts')
+    const { configuredStores } = await import('../../../../security/tls/configured-stores.ts')
     const config = new Config(
       securityConfigs,
       new Map([
@@ -68,7 +71,7 @@ async function faulty(
   hosts: readonly string[],
 ) {
   const { Authority, EXPIRED_VALIDITY } = await import(
-    '../../../../security/authority/authority.js'
+    '../../../../security/authority/authority.ts'
   )
   if (problem === 'expired') return authority.forServer(hosts, EXPIRED_VALIDITY)
   return problem === 'foreign'

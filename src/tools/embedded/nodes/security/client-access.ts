@@ -1,4 +1,4 @@
-import type { Identity } from '../../../../security/authority/authority.js'
+import type { Identity } from '../../../../security/authority/authority.ts'
 
 /** The password-based SASL mechanisms. */
 export const MECHANISMS = ['PLAIN', 'SCRAM-SHA-256', 'SCRAM-SHA-512'] as const

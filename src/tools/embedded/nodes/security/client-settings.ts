@@ -1,6 +1,6 @@
-import { jaasText } from '../../../../protocol/java/jaas-text.js'
-import { LOGIN_MODULES } from '../../../../security/sasl/jaas-config.js'
-import type { ClientAccess, Login, SaslMechanism } from './client-access.js'
+import { jaasText } from '../../../../protocol/java/jaas-text.ts'
+import { LOGIN_MODULES } from '../../../../security/sasl/jaas-config.ts'
+import type { ClientAccess, Login, SaslMechanism } from './client-access.ts'
 
 /** TLS options for Node clients. All values are PEM. */
 export interface ClientTlsOptions {

@@ -1,18 +1,18 @@
 // Derives the ACLs of services from the authorizer's recorded decisions.
 
-import { ANONYMOUS } from '../../../../network/handler.js'
-import { aclName } from '../../../../security/acl/acl-codes.js'
-import { AclOperation } from '../../../../security/authorizer.js'
-import { listed } from '../../../../util/format.js'
-import { groupBy } from '../../../../util/group-by.js'
-import { aclEntries } from '../../../diagnostics/acls/acl-text.js'
-import { type LeastAcl, leastAcls } from '../../../diagnostics/acls/least-acls.js'
+import { ANONYMOUS } from '../../../../network/handler.ts'
+import { aclName } from '../../../../security/acl/acl-codes.ts'
+import { AclOperation } from '../../../../security/authorizer.ts'
+import { listed } from '../../../../util/format.ts'
+import { groupBy } from '../../../../util/group-by.ts'
+import { aclEntries } from '../../../diagnostics/acls/acl-text.ts'
+import { type LeastAcl, leastAcls } from '../../../diagnostics/acls/least-acls.ts'
 import {
   type AccessHistory,
   MAX_RESOURCES,
   type UsedPermission,
-} from '../../../diagnostics/history/access-history.js'
-import type { NeededAcls, NeededAclsQuery, NeededResource } from '../../options/needed-acls.js'
+} from '../../../diagnostics/history/access-history.ts'
+import type { NeededAcls, NeededAclsQuery, NeededResource } from '../../options/needed-acls.ts'
 
 type Acl = LeastAcl<UsedPermission>
 

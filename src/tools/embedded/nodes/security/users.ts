@@ -1,11 +1,13 @@
-import type { Users } from '../../options/security-options.js'
+import type { Users } from '../../options/security-options.ts'
 
 /** The users from the test API or the CLI. Passwords are stored only in memory. */
 export class InMemoryUsers implements Users {
   readonly #passwords = new Map<string, string>()
+  private readonly first: Readonly<Record<string, string>>
 
   /** @throws TypeError if a name or password is empty */
-  constructor(private readonly first: Readonly<Record<string, string>> = {}) {
+  constructor(first: Readonly<Record<string, string>> = {}) {
+    this.first = first
     this.reset()
   }
 

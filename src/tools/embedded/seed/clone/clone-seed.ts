@@ -1,10 +1,10 @@
-import { textOf } from '../../../../util/text.js'
-import type { ImagePartition, ImageTopic } from '../../image/image.js'
-import { storedSlices } from '../../image/stored-slices.js'
-import { jsonDigest } from '../digests.js'
-import type { LoadedSeed } from '../loaded-seed.js'
-import type { GroupSeed } from '../seed.js'
-import { pathIn, type SeedStorage } from '../seed-storage.js'
+import { textOf } from '../../../../util/text.ts'
+import type { ImagePartition, ImageTopic } from '../../image/image.ts'
+import { storedSlices } from '../../image/stored-slices.ts'
+import { jsonDigest } from '../digests.ts'
+import type { LoadedSeed } from '../loaded-seed.ts'
+import type { GroupSeed } from '../seed.ts'
+import { pathIn, type SeedStorage } from '../seed-storage.ts'
 import {
   type BatchFile,
   type CloneDescription,
@@ -12,7 +12,7 @@ import {
   type ClonedTopic,
   DESCRIPTION_FILE,
   parseDescription,
-} from './description.js'
+} from './description.ts'
 
 const MAX_DESCRIPTION_MIB = 256
 const FOREVER = '9223372036854775807'

@@ -12,8 +12,8 @@ import {
   oneOf,
   text,
   validate,
-} from '../../../http/schema.js'
-import { COMPATIBILITY_LEVELS, SCHEMA_TYPES } from '../../../schema-registry/model.js'
+} from '../../../http/schema.ts'
+import { COMPATIBILITY_LEVELS, SCHEMA_TYPES } from '../../../schema-registry/model.ts'
 
 export const DESCRIPTION_FILE = 'clone.json'
 export const CLONE_FORMAT = 'samsa-clone'

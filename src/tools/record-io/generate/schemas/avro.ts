@@ -1,13 +1,13 @@
 /** Converts an Avro schema to the shape of the JSON that its serializer reads. */
-import { isObject, type JsonObject } from '../../../schema-registry/avro/json.js'
-import { logicalTypeOf } from '../../../schema-registry/avro/logical-values.js'
-import { SchemaParser } from '../../../schema-registry/avro/parse.js'
-import type { RecordSchema, Schema, UnionSchema } from '../../../schema-registry/avro/schema.js'
-import { typeName } from '../../../schema-registry/avro/unions.js'
-import type { TemporalType } from '../../../schema-registry/decoding/typed-json.js'
-import type { GeneratorSchema } from '../model.js'
-import { withoutNull } from '../values/fields.js'
-import { inclusive, integerShape } from '../values/numbers.js'
+import { isObject, type JsonObject } from '../../../schema-registry/avro/json.ts'
+import { logicalTypeOf } from '../../../schema-registry/avro/logical-values.ts'
+import { SchemaParser } from '../../../schema-registry/avro/parse.ts'
+import type { RecordSchema, Schema, UnionSchema } from '../../../schema-registry/avro/schema.ts'
+import { typeName } from '../../../schema-registry/avro/unions.ts'
+import type { TemporalType } from '../../../schema-registry/decoding/typed-json.ts'
+import type { GeneratorSchema } from '../model.ts'
+import { withoutNull } from '../values/fields.ts'
+import { inclusive, integerShape } from '../values/numbers.ts'
 import {
   BOOLEAN,
   choice,
@@ -21,10 +21,10 @@ import {
   type Shape,
   STRING,
   USUAL_LENGTH,
-} from '../values/shape.js'
-import { randomLetters } from '../values/strings.js'
-import { annotatedShape, PROPERTIES } from './datagen.js'
-import { namedTypeShape, timeShape } from './named-types.js'
+} from '../values/shape.ts'
+import { randomLetters } from '../values/strings.ts'
+import { annotatedShape, PROPERTIES } from './datagen.ts'
+import { namedTypeShape, timeShape } from './named-types.ts'
 
 /** More digits or decimal places would not make a decimal more realistic. */
 const MAX_DIGITS = 300
@@ -65,8 +65,11 @@ function typesIn(root: Schema): Set<Schema> {
 
 class AvroConverter {
   readonly #shapes = new Map<Schema, Shape>()
+  private readonly warn: (warning: string) => void
 
-  constructor(private readonly warn: (warning: string) => void) {}
+  constructor(warn: (warning: string) => void) {
+    this.warn = warn
+  }
 
   convert(schema: Schema, path: string): Shape {
     return memoized(this.#shapes, schema, () => {

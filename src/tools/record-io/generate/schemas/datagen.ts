@@ -1,17 +1,17 @@
 /** The `arg.properties` annotations of Confluent's Datagen connector and Avro Random Generator. */
 
-import { type Json, JsonNumber } from '../../../../util/json.js'
-import { encodeValue } from '../../../schema-registry/avro/encode.js'
+import { type Json, JsonNumber } from '../../../../util/json.ts'
+import { encodeValue } from '../../../schema-registry/avro/encode.ts'
 import {
   type Json as AvroJson,
   isArray,
   isObject,
   type JsonObject,
-} from '../../../schema-registry/avro/json.js'
-import type { Schema } from '../../../schema-registry/avro/schema.js'
-import { type Bound, stricter } from '../../../schema-registry/json/bound.js'
-import { decimal } from '../../../schema-registry/json/decimal.js'
-import { asFloat, formatDecimal, inclusive, integerShape, satisfiable } from '../values/numbers.js'
+} from '../../../schema-registry/avro/json.ts'
+import type { Schema } from '../../../schema-registry/avro/schema.ts'
+import { type Bound, stricter } from '../../../schema-registry/json/bound.ts'
+import { decimal } from '../../../schema-registry/json/decimal.ts'
+import { asFloat, formatDecimal, inclusive, integerShape, satisfiable } from '../values/numbers.ts'
 import {
   choice,
   computed,
@@ -22,8 +22,8 @@ import {
   plainText,
   type Shape,
   STRING,
-} from '../values/shape.js'
-import { constrainedString, randomLetters } from '../values/strings.js'
+} from '../values/shape.ts'
+import { constrainedString, randomLetters } from '../values/strings.ts'
 
 export const PROPERTIES = 'arg.properties'
 
@@ -42,8 +42,10 @@ class AnnotationError extends Error {}
 /** Records which annotations have been used. */
 class Annotations {
   readonly unused: Set<string>
+  private readonly properties: JsonObject
 
-  constructor(private readonly properties: JsonObject) {
+  constructor(properties: JsonObject) {
+    this.properties = properties
     this.unused = new Set(properties.keys())
   }
 

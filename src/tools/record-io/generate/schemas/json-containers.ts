@@ -1,7 +1,7 @@
 /** The shapes of objects and arrays that several JSON Schemas describe together. */
 
-import { isObject, type Json } from '../../../../util/json.js'
-import type { Schema } from '../../../schema-registry/json/schema.js'
+import { isObject, type Json } from '../../../../util/json.ts'
+import type { Schema } from '../../../schema-registry/json/schema.ts'
 import {
   computed,
   type Field,
@@ -9,9 +9,9 @@ import {
   type LengthRange,
   type Shape,
   STRING,
-} from '../values/shape.js'
-import { constrainedString } from '../values/strings.js'
-import { annotationsOf, countRange, textsOf } from './json-scalars.js'
+} from '../values/shape.ts'
+import { constrainedString } from '../values/strings.ts'
+import { annotationsOf, countRange, textsOf } from './json-scalars.ts'
 
 /** Returns the shape of the values that all schemas accept. */
 type Convert = (schemas: readonly Schema[]) => Shape

@@ -1,12 +1,12 @@
 /** The shapes of numbers and strings that several JSON Schemas describe together. */
 
-import { isObject, type Json, JsonNumber } from '../../../../util/json.js'
-import { type Bound, type Side, stricter } from '../../../schema-registry/json/bound.js'
-import type { Decimal } from '../../../schema-registry/json/decimal.js'
-import type { Schema } from '../../../schema-registry/json/schema.js'
-import { ONE, satisfiable } from '../values/numbers.js'
-import { impossible, type LengthRange, type Shape } from '../values/shape.js'
-import { constrainedString } from '../values/strings.js'
+import { isObject, type Json, JsonNumber } from '../../../../util/json.ts'
+import { type Bound, type Side, stricter } from '../../../schema-registry/json/bound.ts'
+import type { Decimal } from '../../../schema-registry/json/decimal.ts'
+import type { Schema } from '../../../schema-registry/json/schema.ts'
+import { ONE, satisfiable } from '../values/numbers.ts'
+import { impossible, type LengthRange, type Shape } from '../values/shape.ts'
+import { constrainedString } from '../values/strings.ts'
 
 /** Keeps the arithmetic of steps quick. */
 const MAX_STEP_EXPONENT = 400

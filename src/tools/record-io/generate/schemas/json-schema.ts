@@ -3,13 +3,13 @@
  * `not` and `oneOf`, the registry's validator checks each value.
  */
 
-import type { Json } from '../../../../util/json.js'
-import { Documents } from '../../../schema-registry/json/documents.js'
-import { IN_PLACE } from '../../../schema-registry/json/keywords.js'
-import type { Schema } from '../../../schema-registry/json/schema.js'
-import * as types from '../../../schema-registry/json/types.js'
-import { Validator } from '../../../schema-registry/json/validate.js'
-import type { GeneratorSchema } from '../model.js'
+import type { Json } from '../../../../util/json.ts'
+import { Documents } from '../../../schema-registry/json/documents.ts'
+import { IN_PLACE } from '../../../schema-registry/json/keywords.ts'
+import type { Schema } from '../../../schema-registry/json/schema.ts'
+import * as types from '../../../schema-registry/json/types.ts'
+import { Validator } from '../../../schema-registry/json/validate.ts'
+import type { GeneratorSchema } from '../model.ts'
 import {
   BOOLEAN,
   choice,
@@ -18,10 +18,10 @@ import {
   memoized,
   NULL,
   type Shape,
-} from '../values/shape.js'
-import { arrayShape, objectShape } from './json-containers.js'
-import { annotationsOf, numberShape, stringShape, textsOf } from './json-scalars.js'
-import { namedTypeShape } from './named-types.js'
+} from '../values/shape.ts'
+import { arrayShape, objectShape } from './json-containers.ts'
+import { annotationsOf, numberShape, stringShape, textsOf } from './json-scalars.ts'
+import { namedTypeShape } from './named-types.ts'
 
 /** Limits the combinations of nested alternatives. */
 const MAX_SHAPES = 20_000

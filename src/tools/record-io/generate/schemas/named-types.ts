@@ -1,13 +1,13 @@
 /** The types that Avro, Kafka Connect and Debezium declare by a name, on top of a number or a string. */
 
-import { NANOS_PER_DAY, NANOS_PER_MS } from '../../../../util/iso-8601.js'
-import { JsonNumber } from '../../../../util/json.js'
+import { NANOS_PER_DAY, NANOS_PER_MS } from '../../../../util/iso-8601.ts'
+import { JsonNumber } from '../../../../util/json.ts'
 import {
   type TemporalType,
   TypedScalar,
   unitNanos,
-} from '../../../schema-registry/decoding/typed-json.js'
-import type { Shape } from '../values/shape.js'
+} from '../../../schema-registry/decoding/typed-json.ts'
+import type { Shape } from '../values/shape.ts'
 
 const TEMPORAL_TYPE = /^(date|(time|timestamp|local-timestamp)-(millis|micros|nanos))$/
 const CONNECT_PREFIX = /^(io\.debezium\.(time|data)|org\.apache\.kafka\.connect\.data)\./

@@ -1,11 +1,11 @@
 /** Converts a Protobuf message to the shape of the JSON that its serializer reads. */
 import { type DescEnum, type DescField, type DescMessage, ScalarType } from '@bufbuild/protobuf'
 import { isWrapperDesc, FeatureSet_FieldPresence as Presence } from '@bufbuild/protobuf/wkt'
-import { type Json, JsonNumber } from '../../../../util/json.js'
-import { findMessage } from '../../../schema-registry/protobuf/encode.js'
-import { load } from '../../../schema-registry/protobuf/load.js'
-import type { GeneratorSchema } from '../model.js'
-import { integerShape } from '../values/numbers.js'
+import { type Json, JsonNumber } from '../../../../util/json.ts'
+import { findMessage } from '../../../schema-registry/protobuf/encode.ts'
+import { load } from '../../../schema-registry/protobuf/load.ts'
+import type { GeneratorSchema } from '../model.ts'
+import { integerShape } from '../values/numbers.ts'
 import {
   BOOLEAN,
   choice,
@@ -17,7 +17,7 @@ import {
   type Shape,
   STRING,
   USUAL_LENGTH,
-} from '../values/shape.js'
+} from '../values/shape.ts'
 
 interface Context {
   readonly shapes: Map<DescMessage, Shape>

@@ -1,5 +1,5 @@
-import type { Json } from '../../../../util/json.js'
-import type { Shape } from '../values/shape.js'
+import type { Json } from '../../../../util/json.ts'
+import type { Shape } from '../values/shape.ts'
 
 /** Maximum count or length in the arguments of a placeholder. */
 export const MAX_COUNT = 1000

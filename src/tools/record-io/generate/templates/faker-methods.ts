@@ -1,13 +1,13 @@
 /** Calls the listed methods of Faker, with limited arguments. */
-import { listed } from '../../../../util/format.js'
-import { type Json, JsonNumber, printJson } from '../../../../util/json.js'
-import { TRIAL_TIME_MS } from '../values/compiler.js'
-import { MAX_RECORD_SIZE, Sequence } from '../values/sequence.js'
-import { computed, plainText, type Shape } from '../values/shape.js'
-import { uuid } from '../values/uuid.js'
-import { type Call, CallError, MAX_COUNT } from './call.js'
-import { FAKER_METHODS } from './method-list.js'
-import { OWN_METHODS } from './own-methods.js'
+import { listed } from '../../../../util/format.ts'
+import { type Json, JsonNumber, printJson } from '../../../../util/json.ts'
+import { TRIAL_TIME_MS } from '../values/compiler.ts'
+import { MAX_RECORD_SIZE, Sequence } from '../values/sequence.ts'
+import { computed, plainText, type Shape } from '../values/shape.ts'
+import { uuid } from '../values/uuid.ts'
+import { type Call, CallError, MAX_COUNT } from './call.ts'
+import { FAKER_METHODS } from './method-list.ts'
+import { OWN_METHODS } from './own-methods.ts'
 
 type Modules = Record<string, Record<string, (...args: unknown[]) => unknown>>
 

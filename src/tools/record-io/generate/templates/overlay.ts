@@ -1,8 +1,8 @@
 /** Sets some fields of a schema from a template. */
-import { parseDateTime } from '../../../../util/iso-8601.js'
-import { type Json, JsonNumber } from '../../../../util/json.js'
-import { type FieldChange, withFields, withoutNull } from '../values/fields.js'
-import { computed, plainText, type Shape } from '../values/shape.js'
+import { parseDateTime } from '../../../../util/iso-8601.ts'
+import { type Json, JsonNumber } from '../../../../util/json.ts'
+import { type FieldChange, withFields, withoutNull } from '../values/fields.ts'
+import { computed, plainText, type Shape } from '../values/shape.ts'
 
 const NUMBER = /^-?(0|[1-9]\d*)(\.\d+)?$/
 

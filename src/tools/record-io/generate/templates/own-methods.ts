@@ -1,8 +1,8 @@
 /** The placeholders that do not call Faker. The `helpers` among them keep numbers exact, and have limits. */
-import { isArray, isObject, type Json, JsonNumber, type JsonObject } from '../../../../util/json.js'
-import { choice, computed, type LengthRange, type Shape } from '../values/shape.js'
-import { constrainedString } from '../values/strings.js'
-import { type Call, CallError, MAX_COUNT } from './call.js'
+import { isArray, isObject, type Json, JsonNumber, type JsonObject } from '../../../../util/json.ts'
+import { choice, computed, type LengthRange, type Shape } from '../values/shape.ts'
+import { constrainedString } from '../values/strings.ts'
+import { type Call, CallError, MAX_COUNT } from './call.ts'
 
 const TIME_FORMATS = new Map<Json, (ms: number) => Json>([
   ['iso', (ms) => new Date(ms).toISOString()],

@@ -1,17 +1,17 @@
 /** The placeholders that read a row of a data file. */
-import { excerpt } from '../../../../util/format.js'
+import { excerpt } from '../../../../util/format.ts'
 import {
   isObject,
   type Json,
   JsonNumber,
   type JsonObject,
   printJson,
-} from '../../../../util/json.js'
-import { fieldOf, hasField } from '../../read/events.js'
-import { parseCell } from '../../schemas/typed-cells.js'
-import { FormattedNumbers } from '../../values/formatted-numbers.js'
-import { computed, plainText, type Shape } from '../values/shape.js'
-import { type Call, CallError } from './call.js'
+} from '../../../../util/json.ts'
+import { fieldOf, hasField } from '../../read/events.ts'
+import { parseCell } from '../../schemas/typed-cells.ts'
+import { FormattedNumbers } from '../../values/formatted-numbers.ts'
+import { computed, plainText, type Shape } from '../values/shape.ts'
+import { type Call, CallError } from './call.ts'
 
 const TYPES = ['any', 'text', 'number', 'boolean'] as const
 const USAGE = `expected {{row.NAME(TYPE, DEFAULT)}} or {{row("NAME", TYPE, DEFAULT)}}, where the optional type is one of "${TYPES.join('", "')}"`

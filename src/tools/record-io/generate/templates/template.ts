@@ -1,6 +1,6 @@
 /** Reads JSON templates. A template is data: no part of it runs as code. */
-import { excerpt } from '../../../../util/format.js'
-import { isArray, isObject, type Json, JsonError, parseJson } from '../../../../util/json.js'
+import { excerpt } from '../../../../util/format.ts'
+import { isArray, isObject, type Json, JsonError, parseJson } from '../../../../util/json.ts'
 import {
   computed,
   fieldError,
@@ -9,11 +9,11 @@ import {
   plainText,
   requiredField,
   type Shape,
-} from '../values/shape.js'
-import { type Call, CallError } from './call.js'
-import { fakerShape } from './faker-methods.js'
-import { OWN_METHODS } from './own-methods.js'
-import { isRowPlaceholder, type RowPlaceholders } from './row-placeholders.js'
+} from '../values/shape.ts'
+import { type Call, CallError } from './call.ts'
+import { fakerShape } from './faker-methods.ts'
+import { OWN_METHODS } from './own-methods.ts'
+import { isRowPlaceholder, type RowPlaceholders } from './row-placeholders.ts'
 
 const MAX_TEMPLATE_LENGTH = 2 ** 20
 const MAX_DEPTH = 64

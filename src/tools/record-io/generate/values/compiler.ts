@@ -1,12 +1,12 @@
 /** Compiles a shape into functions that generate its values. */
 
-import { groupBy } from '../../../../util/group-by.js'
-import type { Json } from '../../../../util/json.js'
-import { NamedBranch } from '../../../schema-registry/decoding/typed-json.js'
-import { canonical } from '../../../schema-registry/json/types.js'
-import { IDENTIFIER, type Meaning, meaningOf } from './field-names.js'
-import { numberGenerator } from './numbers.js'
-import { FULL_SIZE, Sequence, VALUE_SIZE, type ValueGenerator } from './sequence.js'
+import { groupBy } from '../../../../util/group-by.ts'
+import type { Json } from '../../../../util/json.ts'
+import { NamedBranch } from '../../../schema-registry/decoding/typed-json.ts'
+import { canonical } from '../../../schema-registry/json/types.ts'
+import { IDENTIFIER, type Meaning, meaningOf } from './field-names.ts'
+import { numberGenerator } from './numbers.ts'
+import { FULL_SIZE, Sequence, VALUE_SIZE, type ValueGenerator } from './sequence.ts'
 import {
   type ArrayShape,
   type Branch,
@@ -20,9 +20,9 @@ import {
   plainText,
   type Shape,
   type UnionShape,
-} from './shape.js'
-import { SmallestSizes } from './sizes.js'
-import { stringGenerator, timeOf } from './strings.js'
+} from './shape.ts'
+import { SmallestSizes } from './sizes.ts'
+import { stringGenerator, timeOf } from './strings.ts'
 
 /** The attempts to meet a constraint, for one value and for a whole record. */
 const MAX_ATTEMPTS = 300
@@ -35,11 +35,11 @@ export const TRIAL_TIME_MS = Date.UTC(2026, 0, 1)
 
 /** A constraint that no attempt has met. */
 class UnmetConstraint extends TypeError {
-  constructor(
-    readonly reason: string,
-    path: string,
-  ) {
+  readonly reason: string
+
+  constructor(reason: string, path: string) {
     super(fieldError(path, reason).message)
+    this.reason = reason
   }
 }
 
@@ -83,11 +83,13 @@ function keyNaming(typeName: string, path: string): Naming {
 
 class ShapeCompiler {
   readonly #compiled = new Map<Shape, Map<Meaning | string, ValueGenerator>>()
+  private readonly sizes: SmallestSizes
+  private readonly fallbacks: Map<Shape, Json>
 
-  constructor(
-    private readonly sizes: SmallestSizes,
-    private readonly fallbacks: Map<Shape, Json>,
-  ) {}
+  constructor(sizes: SmallestSizes, fallbacks: Map<Shape, Json>) {
+    this.sizes = sizes
+    this.fallbacks = fallbacks
+  }
 
   /** Stores a fallback for each checked shape, innermost first. @returns the first one without a value */
   tryConstraints(sequence: Sequence): { shape: Shape; reason: string } | undefined {

@@ -1,8 +1,8 @@
 /** The table of realistic values, by field name. */
 import type { Faker } from '@faker-js/faker'
-import type { Sequence } from './sequence.js'
-import { epochText, type TimeUnit, timeUnitOf } from './time-units.js'
-import { uuid } from './uuid.js'
+import type { Sequence } from './sequence.ts'
+import { epochText, type TimeUnit, timeUnitOf } from './time-units.ts'
+import { uuid } from './uuid.ts'
 
 /** The values that a field's name suggests, for each type that the field may have. */
 export interface Meaning {

@@ -1,5 +1,5 @@
 /** Changes single fields of a shape, for templates and key fields. The original shape stays unchanged. */
-import { type Branch, fieldPath, isNull, requiredField, type Shape } from './shape.js'
+import { type Branch, fieldPath, isNull, requiredField, type Shape } from './shape.ts'
 
 /** Returns the new shape of a field, given the old one, or undefined for a field that is added. */
 export type FieldChange = (shape: Shape | undefined, path: string) => Shape

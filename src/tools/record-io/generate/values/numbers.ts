@@ -1,13 +1,13 @@
 /** Generates exact numbers. Each is an integer multiple of a decimal step. */
 
-import { JsonNumber } from '../../../../util/json.js'
-import { TypedScalar } from '../../../schema-registry/decoding/typed-json.js'
-import type { Bound } from '../../../schema-registry/json/bound.js'
-import { type Decimal, decimal } from '../../../schema-registry/json/decimal.js'
-import type { Meaning } from './field-names.js'
-import type { Sequence, ValueGenerator } from './sequence.js'
-import { impossible, type NumberShape, type Shape } from './shape.js'
-import { epochText } from './time-units.js'
+import { JsonNumber } from '../../../../util/json.ts'
+import { TypedScalar } from '../../../schema-registry/decoding/typed-json.ts'
+import type { Bound } from '../../../schema-registry/json/bound.ts'
+import { type Decimal, decimal } from '../../../schema-registry/json/decimal.ts'
+import type { Meaning } from './field-names.ts'
+import type { Sequence, ValueGenerator } from './sequence.ts'
+import { impossible, type NumberShape, type Shape } from './shape.ts'
+import { epochText } from './time-units.ts'
 
 /** The multiples of a step between two inclusive factors. */
 interface Multiples {

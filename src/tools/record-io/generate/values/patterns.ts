@@ -1,8 +1,8 @@
 /** Generates text for a regular expression. It ignores anchors and lookaround, so the text needs a check. */
-import { type CharacterSet, complement } from '../../../../util/patterns/character-sets.js'
-import { translatePattern } from '../../../../util/patterns/pattern-syntax.js'
-import type { Sequence } from './sequence.js'
-import type { LengthRange } from './shape.js'
+import { type CharacterSet, complement } from '../../../../util/patterns/character-sets.ts'
+import { translatePattern } from '../../../../util/patterns/pattern-syntax.ts'
+import type { Sequence } from './sequence.ts'
+import type { LengthRange } from './shape.ts'
 
 /** A part of a pattern, with the lengths of its matches in code points. */
 export interface Term extends LengthRange {
@@ -47,8 +47,11 @@ export function patternText(term: Term, sequence: Sequence, length?: LengthRange
 class TermParser {
   #at = 0
   readonly #groups: Term[] = []
+  private readonly source: string
 
-  constructor(private readonly source: string) {}
+  constructor(source: string) {
+    this.source = source
+  }
 
   alternatives(): Term {
     const branches: Term[][] = [[]]

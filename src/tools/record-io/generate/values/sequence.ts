@@ -1,6 +1,6 @@
 import type { Faker, Randomizer } from '@faker-js/faker'
 import { faker as english } from '@faker-js/faker/locale/en'
-import type { Json } from '../../../../util/json.js'
+import type { Json } from '../../../../util/json.ts'
 
 /** Returns the next value of one field. */
 export type ValueGenerator = (sequence: Sequence) => Json
@@ -39,12 +39,11 @@ export class Sequence {
   isRetry = false
   readonly #pools = new Map<object, string[]>()
   readonly #counts = new Map<object, number>()
+  private readonly omittedShare
 
   /** @param omittedShare the share of optional fields that are null or absent */
-  constructor(
-    seed: number,
-    private readonly omittedShare = 0.1,
-  ) {
+  constructor(seed: number, omittedShare = 0.1) {
+    this.omittedShare = omittedShare
     const randomizer = createRandomizer(seed)
     // The package's main module, which exports the class, would load every locale.
     const EnglishFaker = english.constructor as typeof Faker

@@ -1,10 +1,10 @@
 /** The description of generated values. The three schema formats and templates are converted to it. */
 
-import { isObject, type Json, printJson } from '../../../../util/json.js'
-import type { Bound } from '../../../schema-registry/json/bound.js'
-import type { Decimal } from '../../../schema-registry/json/decimal.js'
-import type { Sequence } from './sequence.js'
-import type { TimeUnit } from './time-units.js'
+import { isObject, type Json, printJson } from '../../../../util/json.ts'
+import type { Bound } from '../../../schema-registry/json/bound.ts'
+import type { Decimal } from '../../../schema-registry/json/decimal.ts'
+import type { Sequence } from './sequence.ts'
+import type { TimeUnit } from './time-units.ts'
 
 export type Shape =
   | ConstantShape

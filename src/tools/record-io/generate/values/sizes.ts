@@ -1,5 +1,5 @@
-import { MAX_RECORD_SIZE, VALUE_SIZE } from './sequence.js'
-import { fieldError, fieldPath, plainText, type Shape } from './shape.js'
+import { MAX_RECORD_SIZE, VALUE_SIZE } from './sequence.ts'
+import { fieldError, fieldPath, plainText, type Shape } from './shape.ts'
 
 /** A shape within another, and the number of its values that the other requires. */
 interface Part {
@@ -16,12 +16,13 @@ export class SmallestSizes {
   /** The shapes that can contain a recursive type. */
   readonly recursive = new Set<Shape>()
   readonly #sizes = new Map<Shape, number>()
+  private readonly root: Shape
+  private readonly failures: ReadonlyMap<Shape, string>
 
   /** @param failures the reasons why further shapes have no value */
-  constructor(
-    private readonly root: Shape,
-    private readonly failures: ReadonlyMap<Shape, string>,
-  ) {
+  constructor(root: Shape, failures: ReadonlyMap<Shape, string>) {
+    this.root = root
+    this.failures = failures
     this.#visit(root, '', new Set())
     for (let isChanged = true; isChanged;) {
       isChanged = false

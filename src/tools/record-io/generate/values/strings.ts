@@ -1,10 +1,10 @@
-import { translatePattern } from '../../../../util/patterns/pattern-syntax.js'
-import { emailAddress, type Meaning } from './field-names.js'
-import { numberGenerator } from './numbers.js'
-import { parsePattern, patternText } from './patterns.js'
-import type { Sequence, ValueGenerator } from './sequence.js'
-import { impossible, type LengthRange, plainText, type Shape, type StringShape } from './shape.js'
-import { uuid } from './uuid.js'
+import { translatePattern } from '../../../../util/patterns/pattern-syntax.ts'
+import { emailAddress, type Meaning } from './field-names.ts'
+import { numberGenerator } from './numbers.ts'
+import { parsePattern, patternText } from './patterns.ts'
+import type { Sequence, ValueGenerator } from './sequence.ts'
+import { impossible, type LengthRange, plainText, type Shape, type StringShape } from './shape.ts'
+import { uuid } from './uuid.ts'
 
 type TextGenerator = (sequence: Sequence) => string
 

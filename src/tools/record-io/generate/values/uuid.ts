@@ -1,4 +1,4 @@
-import type { Sequence } from './sequence.js'
+import type { Sequence } from './sequence.ts'
 
 const HEX = Array.from({ length: 256 }, (_, byte) => byte.toString(16).padStart(2, '0'))
 

@@ -1,8 +1,8 @@
-import { route } from '../../../http/route.js'
-import { flag } from '../../../http/schema.js'
-import type { CompatibilityVerdict } from '../../registry.js'
-import { schemaRequest } from '../bodies.js'
-import type { RegistryRoute } from '../registry-route.js'
+import { route } from '../../../http/route.ts'
+import { flag } from '../../../http/schema.ts'
+import type { CompatibilityVerdict } from '../../registry.ts'
+import { schemaRequest } from '../bodies.ts'
+import type { RegistryRoute } from '../registry-route.ts'
 
 const query = { normalize: flag(), verbose: flag() }
 

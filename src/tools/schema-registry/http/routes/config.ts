@@ -1,8 +1,8 @@
-import { type Call, route } from '../../../http/route.js'
-import { flag } from '../../../http/schema.js'
-import type { ConfigUpdate } from '../../model.js'
-import { type ConfigRequest, configRequest } from '../bodies.js'
-import type { RegistryContext, RegistryRoute } from '../registry-route.js'
+import { type Call, route } from '../../../http/route.ts'
+import { flag } from '../../../http/schema.ts'
+import type { ConfigUpdate } from '../../model.ts'
+import { type ConfigRequest, configRequest } from '../bodies.ts'
+import type { RegistryContext, RegistryRoute } from '../registry-route.ts'
 
 const PATHS = ['/config', '/config/{subject}'] as const
 

@@ -1,7 +1,7 @@
-import { route } from '../../../http/route.js'
-import { flag } from '../../../http/schema.js'
-import { modeRequest } from '../bodies.js'
-import type { RegistryRoute } from '../registry-route.js'
+import { route } from '../../../http/route.ts'
+import { flag } from '../../../http/schema.ts'
+import { modeRequest } from '../bodies.ts'
+import type { RegistryRoute } from '../registry-route.ts'
 
 const PATHS = ['/mode', '/mode/{subject}'] as const
 

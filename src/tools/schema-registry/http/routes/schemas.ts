@@ -1,15 +1,15 @@
-import { route } from '../../../http/route.js'
-import { flag, text } from '../../../http/schema.js'
-import type { SubjectSchema } from '../../model.js'
-import { schemaEntity, versionEntity } from '../entities.js'
-import { paged, pageOf } from '../page.js'
+import { route } from '../../../http/route.ts'
+import { flag, text } from '../../../http/schema.ts'
+import type { SubjectSchema } from '../../model.ts'
+import { schemaEntity, versionEntity } from '../entities.ts'
+import { paged, pageOf } from '../page.ts'
 import {
   formatParameter,
   parseId,
   type RegistryRoute,
   SCHEMA_TEXT,
   withDeleted,
-} from '../registry-route.js'
+} from '../registry-route.ts'
 
 /** Converts lazily while the response is written, because the list can be long. */
 function* entitiesOf(found: readonly SubjectSchema[]): Generator<object> {

@@ -1,16 +1,16 @@
-import { badRequest } from '../../../http/http-error.js'
-import { route } from '../../../http/route.js'
-import { flag, list, text } from '../../../http/schema.js'
-import { schemaRequest } from '../bodies.js'
-import { contextNamed } from '../contexts.js'
-import { versionEntity } from '../entities.js'
-import { paged, pageOf } from '../page.js'
+import { badRequest } from '../../../http/http-error.ts'
+import { route } from '../../../http/route.ts'
+import { flag, list, text } from '../../../http/schema.ts'
+import { schemaRequest } from '../bodies.ts'
+import { contextNamed } from '../contexts.ts'
+import { versionEntity } from '../entities.ts'
+import { paged, pageOf } from '../page.ts'
 import {
   formatParameter,
   type RegistryRoute,
   withDeleted,
   withDeletedOnly,
-} from '../registry-route.js'
+} from '../registry-route.ts'
 
 export const subjectRoutes: readonly RegistryRoute[] = [
   route({

@@ -1,15 +1,15 @@
-import { route } from '../../../http/route.js'
-import { flag, text } from '../../../http/schema.js'
-import { schemaRequest } from '../bodies.js'
-import { registeredEntity, versionEntity } from '../entities.js'
-import { paged, pageOf } from '../page.js'
+import { route } from '../../../http/route.ts'
+import { flag, text } from '../../../http/schema.ts'
+import { schemaRequest } from '../bodies.ts'
+import { registeredEntity, versionEntity } from '../entities.ts'
+import { paged, pageOf } from '../page.ts'
 import {
   formatParameter,
   type RegistryRoute,
   SCHEMA_TEXT,
   withDeleted,
   withDeletedOnly,
-} from '../registry-route.js'
+} from '../registry-route.ts'
 
 export const versionRoutes: readonly RegistryRoute[] = [
   route({

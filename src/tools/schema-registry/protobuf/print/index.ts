@@ -10,13 +10,13 @@ import {
   SymbolVisibility,
   FieldDescriptorProto_Type as Type,
 } from '@bufbuild/protobuf/wkt'
-import { defaultOf, oneofOf } from '../fields.js'
-import { inScope, jsonNameOf } from '../names.js'
-import type { Optional } from '../option-schemas.js'
-import { SCALAR_NAMES } from '../scalars.js'
-import { newSourceDetails, type SourceDetails } from '../source-details.js'
-import { block, paragraphs, quoted } from './lines.js'
-import { printedOptions, separated } from './options.js'
+import { defaultOf, oneofOf } from '../fields.ts'
+import { inScope, jsonNameOf } from '../names.ts'
+import type { Optional } from '../option-schemas.ts'
+import { SCALAR_NAMES } from '../scalars.ts'
+import { newSourceDetails, type SourceDetails } from '../source-details.ts'
+import { block, paragraphs, quoted } from './lines.ts'
+import { printedOptions, separated } from './options.ts'
 
 /**
  * Prints a file as Confluent Schema Registry does.

@@ -1,7 +1,7 @@
 import type { FileRegistry } from '@bufbuild/protobuf'
 import { toText } from '@bufbuild/protobuf/txtpb'
-import { OPTION_SCHEMAS, type Optional } from '../option-schemas.js'
-import { block, indented } from './lines.js'
+import { OPTION_SCHEMAS, type Optional } from '../option-schemas.ts'
+import { block, indented } from './lines.ts'
 
 /** The fields of a text format message, each with all its values. */
 type Fields = ReadonlyMap<string, readonly (string | Fields)[]>

@@ -2,8 +2,8 @@ import {
   type FieldDescriptorProto,
   FieldDescriptorProto_Type as Type,
 } from '@bufbuild/protobuf/wkt'
-import { bytesLiteral, integerLiteral, stringLiteral } from './literals.js'
-import type { Tokens } from './tokens.js'
+import { bytesLiteral, integerLiteral, stringLiteral } from './literals.ts'
+import type { Tokens } from './tokens.ts'
 
 const SIGNED_32 = [-(2n ** 31n), 2n ** 31n - 1n] as const
 const SIGNED_64 = [-(2n ** 63n), 2n ** 63n - 1n] as const

@@ -6,10 +6,10 @@ import {
   EnumValueDescriptorProtoSchema,
   type SymbolVisibility,
 } from '@bufbuild/protobuf/wkt'
-import { integerLiteral } from './literals.js'
-import { bracketedOptions, parseOption } from './options.js'
-import type { ParserState } from './parser-state.js'
-import { INT32, reserved } from './ranges.js'
+import { integerLiteral } from './literals.ts'
+import { bracketedOptions, parseOption } from './options.ts'
+import type { ParserState } from './parser-state.ts'
+import { INT32, reserved } from './ranges.ts'
 
 /** Parses an enum after the `enum` keyword. */
 export function enumeration(

@@ -8,12 +8,12 @@ import {
   MessageOptionsSchema,
   FieldDescriptorProto_Type as Type,
 } from '@bufbuild/protobuf/wkt'
-import { entryName, jsonNameOf } from '../names.js'
-import { KEY_TYPES, SCALARS } from '../scalars.js'
-import { defaultValue } from './default-value.js'
-import { integerLiteral, stringLiteral } from './literals.js'
-import { bracketedOptions, typeName } from './options.js'
-import type { ParserState } from './parser-state.js'
+import { entryName, jsonNameOf } from '../names.ts'
+import { KEY_TYPES, SCALARS } from '../scalars.ts'
+import { defaultValue } from './default-value.ts'
+import { integerLiteral, stringLiteral } from './literals.ts'
+import { bracketedOptions, typeName } from './options.ts'
+import type { ParserState } from './parser-state.ts'
 
 const NUMBERS = [0n, 2n ** 31n - 1n] as const
 

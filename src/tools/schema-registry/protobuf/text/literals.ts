@@ -1,4 +1,4 @@
-import type { Tokens } from './tokens.js'
+import type { Tokens } from './tokens.ts'
 
 const SIMPLE_ESCAPES: Readonly<Record<string, number>> = {
   a: 7,

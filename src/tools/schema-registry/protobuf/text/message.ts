@@ -10,12 +10,12 @@ import {
   OneofDescriptorProtoSchema,
   SymbolVisibility,
 } from '@bufbuild/protobuf/wkt'
-import { inScope, jsonNameOf, scopeOf } from '../names.js'
-import { enumeration } from './enumeration.js'
-import { field, group, mapField } from './field.js'
-import { bracketedOptions, parseOption, typeName } from './options.js'
-import { type ParserState, visibilityOf } from './parser-state.js'
-import { ranges, reserved } from './ranges.js'
+import { inScope, jsonNameOf, scopeOf } from '../names.ts'
+import { enumeration } from './enumeration.ts'
+import { field, group, mapField } from './field.ts'
+import { bracketedOptions, parseOption, typeName } from './options.ts'
+import { type ParserState, visibilityOf } from './parser-state.ts'
+import { ranges, reserved } from './ranges.ts'
 
 /** The same limit as in protoc. */
 const DEPTH_MAX = 31

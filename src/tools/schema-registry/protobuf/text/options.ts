@@ -1,5 +1,5 @@
 import type { Message } from '@bufbuild/protobuf'
-import type { Tokens } from './tokens.js'
+import type { Tokens } from './tokens.ts'
 
 /** An uninterpreted option. Its meaning is known only after its name is resolved. */
 export interface UninterpretedOption {

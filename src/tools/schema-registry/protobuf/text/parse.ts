@@ -9,12 +9,12 @@ import {
   ServiceDescriptorProtoSchema,
   SymbolVisibility,
 } from '@bufbuild/protobuf/wkt'
-import { enumeration } from './enumeration.js'
-import { stringLiteral } from './literals.js'
-import { extensions, message } from './message.js'
-import { parseOption, typeName, type UninterpretedOption } from './options.js'
-import { type ParserState, visibilityOf } from './parser-state.js'
-import { Tokens } from './tokens.js'
+import { enumeration } from './enumeration.ts'
+import { stringLiteral } from './literals.ts'
+import { extensions, message } from './message.ts'
+import { parseOption, typeName, type UninterpretedOption } from './options.ts'
+import { type ParserState, visibilityOf } from './parser-state.ts'
+import { Tokens } from './tokens.ts'
 
 const EDITIONS: Readonly<Record<string, Edition>> = {
   '2023': Edition.EDITION_2023,

@@ -1,6 +1,6 @@
 import { Edition, SymbolVisibility } from '@bufbuild/protobuf/wkt'
-import type { UninterpretedOption } from './options.js'
-import type { Tokens } from './tokens.js'
+import type { UninterpretedOption } from './options.ts'
+import type { Tokens } from './tokens.ts'
 
 /** The state shared by the parsing functions. */
 export interface ParserState {

@@ -1,5 +1,5 @@
-import { integerLiteral, stringLiteral } from './literals.js'
-import type { ParserState } from './parser-state.js'
+import { integerLiteral, stringLiteral } from './literals.ts'
+import type { ParserState } from './parser-state.ts'
 
 export const INT32 = [-(2n ** 31n), 2n ** 31n - 1n] as const
 const FIELD_NUMBERS = [0n, 2n ** 31n - 1n] as const

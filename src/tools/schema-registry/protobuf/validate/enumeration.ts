@@ -1,6 +1,6 @@
 import type { DescEnum } from '@bufbuild/protobuf'
 import type { EnumDescriptorProto, EnumValueDescriptorProto } from '@bufbuild/protobuf/wkt'
-import { checkRanges, rangeOf } from './numbers.js'
+import { checkRanges, rangeOf } from './numbers.ts'
 
 /** @throws SyntaxError if protoc would reject the enum */
 export function checkEnum({ proto, open, typeName }: DescEnum): void {

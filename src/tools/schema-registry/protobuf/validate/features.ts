@@ -7,8 +7,8 @@ import {
   FieldOptions_OptionTargetType as Kind,
   FeatureSet_EnforceNamingStyle as Style,
 } from '@bufbuild/protobuf/wkt'
-import { type Definition, definitionsOf } from '../definitions.js'
-import { OPTION_SCHEMAS } from '../option-schemas.js'
+import { type Definition, definitionsOf } from '../definitions.ts'
+import { OPTION_SCHEMAS } from '../option-schemas.ts'
 
 /** The edition that introduced each feature, if later than 2023. */
 const SINCE: Readonly<Record<string, Edition>> = {

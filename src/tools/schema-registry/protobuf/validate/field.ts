@@ -4,8 +4,8 @@ import {
   FieldOptions_JSType as JavaScriptType,
   FeatureSet_FieldPresence as Presence,
 } from '@bufbuild/protobuf/wkt'
-import { defaultOf } from '../fields.js'
-import { scalarKind } from '../kinds.js'
+import { defaultOf } from '../fields.ts'
+import { scalarKind } from '../kinds.ts'
 
 const LAST_NUMBER = 536_870_911
 /** Field numbers reserved for the Protobuf implementation. */

@@ -1,9 +1,9 @@
 import type { DescExtension, DescFile, DescMessage, Registry } from '@bufbuild/protobuf'
 import { FeatureSet_FieldPresence as Presence } from '@bufbuild/protobuf/wkt'
-import { checkEnum } from './enumeration.js'
-import { checkFeatures } from './features.js'
-import { checkField } from './field.js'
-import { checkMessage } from './message.js'
+import { checkEnum } from './enumeration.ts'
+import { checkFeatures } from './features.ts'
+import { checkField } from './field.ts'
+import { checkMessage } from './message.ts'
 
 /**
  * Applies protoc's validation rules to linked files.

@@ -1,6 +1,6 @@
 import type { DescMessage } from '@bufbuild/protobuf'
 import { type FeatureSet, FeatureSet_JsonFormat as Format } from '@bufbuild/protobuf/wkt'
-import { jsonNameOf } from '../names.js'
+import { jsonNameOf } from '../names.ts'
 
 /**
  * @throws SyntaxError if two fields have the same JSON name. proto2 allows that unless both names are

@@ -1,7 +1,7 @@
 import type { DescMessage } from '@bufbuild/protobuf'
-import { checkField } from './field.js'
-import { checkJsonNames } from './json-names.js'
-import { checkRanges, rangeOf } from './numbers.js'
+import { checkField } from './field.ts'
+import { checkJsonNames } from './json-names.ts'
+import { checkRanges, rangeOf } from './numbers.ts'
 
 /** @throws SyntaxError if protoc would reject the message, ignoring nested definitions */
 export function checkMessage(message: DescMessage): void {

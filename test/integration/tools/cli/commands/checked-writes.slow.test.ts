@@ -1,11 +1,11 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t, { type Test } from 'tap'
-import { type RunningBroker, startBroker } from '../../../../../src/index.js'
-import { runCommand } from '../../../../../src/tools/cli/run.js'
-import { assertMatch } from '../../../../support/assert-match.js'
-import { contentsOf } from '../../../../support/clients/dead-letters.js'
-import { temporaryDirectory } from '../../../../support/teardown.js'
+import { type RunningBroker, startBroker } from '../../../../../src/index.ts'
+import { runCommand } from '../../../../../src/tools/cli/run.ts'
+import { assertMatch } from '../../../../support/assert-match.ts'
+import { contentsOf } from '../../../../support/clients/dead-letters.ts'
+import { temporaryDirectory } from '../../../../support/teardown.ts'
 
 const configs = { 'confluent.value.schema.validation': 'true' }
 const config = { 'samsa.schema.validation.payload.enable': 'true' }

@@ -11,22 +11,22 @@ import {
 } from 'node:fs'
 import { join } from 'node:path'
 import t, { type Test } from 'tap'
-import { systemClock } from '../../../../../src/env/time/clock.js'
-import { type RunningBroker, startBroker, startCluster } from '../../../../../src/index.js'
-import { batchesOf, buildBatch, recordsOf } from '../../../../../src/protocol/records/index.js'
-import { parseCommandLine } from '../../../../../src/tools/cli/program.js'
-import { runCommand } from '../../../../../src/tools/cli/run.js'
-import { RemoteSchemas } from '../../../../../src/tools/schema-registry/remote-schemas.js'
-import { assertMatch } from '../../../../support/assert-match.js'
-import { clientOf, producerOf } from '../../../../support/clients/kafkajs.js'
+import { systemClock } from '../../../../../src/env/time/clock.ts'
+import { type RunningBroker, startBroker, startCluster } from '../../../../../src/index.ts'
+import { batchesOf, buildBatch, recordsOf } from '../../../../../src/protocol/records/index.ts'
+import { parseCommandLine } from '../../../../../src/tools/cli/program.ts'
+import { runCommand } from '../../../../../src/tools/cli/run.ts'
+import { RemoteSchemas } from '../../../../../src/tools/schema-registry/remote-schemas.ts'
+import { assertMatch } from '../../../../support/assert-match.ts'
+import { clientOf, producerOf } from '../../../../support/clients/kafkajs.ts'
 import {
   evolvedSchema,
   HISTORY_PARTITIONS,
   writeHistory,
-} from '../../../../support/clone-history.js'
-import { commandLine } from '../../../../support/command-line.js'
-import { isWindows } from '../../../../support/platform.js'
-import { temporaryDirectory } from '../../../../support/teardown.js'
+} from '../../../../support/clone-history.ts'
+import { commandLine } from '../../../../support/command-line.ts'
+import { isWindows } from '../../../../support/platform.ts'
+import { temporaryDirectory } from '../../../../support/teardown.ts'
 
 type Brokers = Pick<RunningBroker, 'bootstrapServers' | 'topic'>
 const ISOLATIONS = ['read_committed', 'read_uncommitted'] as const

@@ -2,13 +2,13 @@ import t from 'tap'
 import {
   ConsumerGroupHeartbeatRequest,
   ConsumerGroupHeartbeatResponse,
-} from '../../../../../src/protocol/schema/consumer-group-heartbeat.js'
-import { runTool } from '../../../../../src/tools/cli/kafka-tools/run.js'
-import { runCommand } from '../../../../../src/tools/cli/run.js'
-import { topicDetail } from '../../../../../src/tools/console/topics/topic-views.js'
-import { assertMatch } from '../../../../support/assert-match.js'
-import { startKafka, startKafkaCluster } from '../../../../support/client/kafka-fixture.js'
-import { until } from '../../../../support/until.js'
+} from '../../../../../src/protocol/schema/consumer-group-heartbeat.ts'
+import { runTool } from '../../../../../src/tools/cli/kafka-tools/run.ts'
+import { runCommand } from '../../../../../src/tools/cli/run.ts'
+import { topicDetail } from '../../../../../src/tools/console/topics/topic-views.ts'
+import { assertMatch } from '../../../../support/assert-match.ts'
+import { startKafka, startKafkaCluster } from '../../../../support/client/kafka-fixture.ts'
+import { until } from '../../../../support/until.ts'
 
 const records = [0, 1, 2].flatMap((partition) =>
   Array.from({ length: 10 }, () => ({ partition, value: 'x' })),

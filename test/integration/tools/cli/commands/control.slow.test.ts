@@ -3,22 +3,25 @@ import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { join } from 'node:path'
 import t, { type Test } from 'tap'
-import { type BrokerOptions, startBroker } from '../../../../../src/index.js'
-import { ControlApiError } from '../../../../../src/tools/cli/context/control-client.js'
-import { UsageError } from '../../../../../src/tools/cli/parsing/usage.js'
-import { runCommand } from '../../../../../src/tools/cli/run.js'
-import { assertMatch, containing } from '../../../../support/assert-match.js'
-import { metadataBody } from '../../../../support/broker-fixture.js'
-import { ControlFixture } from '../../../../support/harness/control/control-fixture.js'
-import { temporaryDirectory } from '../../../../support/teardown.js'
+import { type BrokerOptions, startBroker } from '../../../../../src/index.ts'
+import { ControlApiError } from '../../../../../src/tools/cli/context/control-client.ts'
+import { UsageError } from '../../../../../src/tools/cli/parsing/usage.ts'
+import { runCommand } from '../../../../../src/tools/cli/run.ts'
+import { assertMatch, containing } from '../../../../support/assert-match.ts'
+import { metadataBody } from '../../../../support/broker-fixture.ts'
+import { ControlFixture } from '../../../../support/harness/control/control-fixture.ts'
+import { temporaryDirectory } from '../../../../support/teardown.ts'
 
 /** Runs CLI commands against a broker's control API. */
 class Commands {
   static async start(t: Test, options: BrokerOptions = {}) {
     return new Commands(await ControlFixture.start(t, options))
   }
+  readonly control: ControlFixture
 
-  private constructor(readonly control: ControlFixture) {}
+  private constructor(control: ControlFixture) {
+    this.control = control
+  }
 
   /** Runs a command and returns its output. */
   async run(command: string, ...args: string[]): Promise<string> {

@@ -2,11 +2,11 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import * as fc from 'fast-check'
 import t from 'tap'
-import { startBroker } from '../../../../../src/index.js'
-import { ControlClient } from '../../../../../src/tools/cli/context/control-client.js'
-import { runCommand } from '../../../../../src/tools/cli/run.js'
-import { JsonSplitter } from '../../../../../src/tools/record-io/json/json-splitter.js'
-import { temporaryDirectory } from '../../../../support/teardown.js'
+import { startBroker } from '../../../../../src/index.ts'
+import { ControlClient } from '../../../../../src/tools/cli/context/control-client.ts'
+import { runCommand } from '../../../../../src/tools/cli/run.ts'
+import { JsonSplitter } from '../../../../../src/tools/record-io/json/json-splitter.ts'
+import { temporaryDirectory } from '../../../../support/teardown.ts'
 
 const broker = await startBroker({ controlPort: 0, config: { 'log.retention.ms': '-1' } })
 t.teardown(() => broker.close())

@@ -1,9 +1,9 @@
 import t from 'tap'
-import { startBroker } from '../../../../../src/index.js'
-import { runCommand } from '../../../../../src/tools/cli/run.js'
-import { avro } from '../../../../../src/tools/schema-registry/avro/index.js'
-import { parseJson } from '../../../../../src/util/json.js'
-import { assertMatch } from '../../../../support/assert-match.js'
+import { startBroker } from '../../../../../src/index.ts'
+import { runCommand } from '../../../../../src/tools/cli/run.ts'
+import { avro } from '../../../../../src/tools/schema-registry/avro/index.ts'
+import { parseJson } from '../../../../../src/util/json.ts'
+import { assertMatch } from '../../../../support/assert-match.ts'
 
 const SCHEMA = JSON.stringify({
   type: 'record',

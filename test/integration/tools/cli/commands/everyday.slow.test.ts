@@ -1,9 +1,9 @@
 import t from 'tap'
-import { startBroker } from '../../../../../src/index.js'
-import { completion } from '../../../../../src/tools/cli/completion.js'
-import { runCommand } from '../../../../../src/tools/cli/run.js'
-import { assertMatch } from '../../../../support/assert-match.js'
-import { testCommonCommands } from '../../../../support/everyday.js'
+import { startBroker } from '../../../../../src/index.ts'
+import { completion } from '../../../../../src/tools/cli/completion.ts'
+import { runCommand } from '../../../../../src/tools/cli/run.ts'
+import { assertMatch } from '../../../../support/assert-match.ts'
+import { testCommonCommands } from '../../../../support/everyday.ts'
 
 t.test('the client commands work against samsa', async (t) => {
   const broker = await startBroker()

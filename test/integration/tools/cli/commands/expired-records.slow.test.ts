@@ -2,11 +2,11 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t, { type Test } from 'tap'
-import { type BrokerOptions, startBroker } from '../../../../../src/index.js'
-import { runCommand } from '../../../../../src/tools/cli/run.js'
-import { KAFKA_EXPIRATION } from '../../../../../src/tools/embedded/options/expiration.js'
-import { temporaryDirectory } from '../../../../support/teardown.js'
-import { warningLog } from '../../../../support/warning-log.js'
+import { type BrokerOptions, startBroker } from '../../../../../src/index.ts'
+import { runCommand } from '../../../../../src/tools/cli/run.ts'
+import { KAFKA_EXPIRATION } from '../../../../../src/tools/embedded/options/expiration.ts'
+import { temporaryDirectory } from '../../../../support/teardown.ts'
+import { warningLog } from '../../../../support/warning-log.ts'
 
 const DAY_MS = 86_400_000
 const MIB = 2 ** 20

@@ -2,11 +2,11 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t from 'tap'
-import { type BrokerOptions, startBroker } from '../../../../../src/index.js'
-import { runCommand } from '../../../../../src/tools/cli/run.js'
-import { assertMatch } from '../../../../support/assert-match.js'
-import { type Teardown, temporaryDirectory } from '../../../../support/teardown.js'
-import { until } from '../../../../support/until.js'
+import { type BrokerOptions, startBroker } from '../../../../../src/index.ts'
+import { runCommand } from '../../../../../src/tools/cli/run.ts'
+import { assertMatch } from '../../../../support/assert-match.ts'
+import { type Teardown, temporaryDirectory } from '../../../../support/teardown.ts'
+import { until } from '../../../../support/until.ts'
 
 const START_MS = Date.UTC(2100, 0)
 const AUTHORIZER = {

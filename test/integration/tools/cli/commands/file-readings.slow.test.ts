@@ -2,14 +2,14 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { gzipSync } from 'node:zlib'
 import t from 'tap'
-import { startBroker } from '../../../../../src/index.js'
-import { runCommand } from '../../../../../src/tools/cli/run.js'
-import { Progress } from '../../../../../src/tools/cli/terminal/progress.js'
+import { startBroker } from '../../../../../src/index.ts'
+import { runCommand } from '../../../../../src/tools/cli/run.ts'
+import { Progress } from '../../../../../src/tools/cli/terminal/progress.ts'
 import type {
   CheckedFile,
   UnclearFile,
-} from '../../../../../src/tools/console/topics/import-route.js'
-import { temporaryDirectory } from '../../../../support/teardown.js'
+} from '../../../../../src/tools/console/topics/import-route.ts'
+import { temporaryDirectory } from '../../../../support/teardown.ts'
 
 const broker = await startBroker({ controlPort: 0, config: { 'log.retention.ms': '-1' } })
 t.teardown(() => broker.close())

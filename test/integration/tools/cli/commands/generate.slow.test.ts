@@ -1,11 +1,11 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t from 'tap'
-import { startBroker } from '../../../../../src/index.js'
-import { runCommand } from '../../../../../src/tools/cli/run.js'
-import { assertMatch } from '../../../../support/assert-match.js'
-import { temporaryDirectory } from '../../../../support/teardown.js'
-import { until } from '../../../../support/until.js'
+import { startBroker } from '../../../../../src/index.ts'
+import { runCommand } from '../../../../../src/tools/cli/run.ts'
+import { assertMatch } from '../../../../support/assert-match.ts'
+import { temporaryDirectory } from '../../../../support/teardown.ts'
+import { until } from '../../../../support/until.ts'
 
 const fields = [
   { name: 'id', type: 'int' },

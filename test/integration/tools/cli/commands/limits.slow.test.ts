@@ -1,9 +1,9 @@
 // The number of records that the commands print, and results that exceed what they hold in memory.
 import t from 'tap'
-import { startBroker } from '../../../../../src/index.js'
-import { LazyConnections } from '../../../../../src/tools/cli/context/connections.js'
-import { runCommand } from '../../../../../src/tools/cli/run.js'
-import { assertMatch } from '../../../../support/assert-match.js'
+import { startBroker } from '../../../../../src/index.ts'
+import { LazyConnections } from '../../../../../src/tools/cli/context/connections.ts'
+import { runCommand } from '../../../../../src/tools/cli/run.ts'
+import { assertMatch } from '../../../../support/assert-match.ts'
 
 const numbers = (from: number, to: number): number[] =>
   Array.from({ length: to - from }, (_, i) => from + i)

@@ -1,10 +1,10 @@
 import { join } from 'node:path'
 import t, { type Test } from 'tap'
-import { type RunningBroker, startBroker, startCluster } from '../../../../../src/index.js'
-import type { ApiName } from '../../../../../src/protocol/api-keys.js'
-import { runCommand } from '../../../../../src/tools/cli/run.js'
-import { commandLine } from '../../../../support/command-line.js'
-import { temporaryDirectory } from '../../../../support/teardown.js'
+import { type RunningBroker, startBroker, startCluster } from '../../../../../src/index.ts'
+import type { ApiName } from '../../../../../src/protocol/api-keys.ts'
+import { runCommand } from '../../../../../src/tools/cli/run.ts'
+import { commandLine } from '../../../../support/command-line.ts'
+import { temporaryDirectory } from '../../../../support/teardown.ts'
 
 type Caps = Readonly<Partial<Record<ApiName, number>>>
 const ABSENT = -1

@@ -3,15 +3,15 @@ import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { text } from 'node:stream/consumers'
 import t, { type Test } from 'tap'
-import { ConfigDescription } from '../../../../../src/broker/config/config-description.js'
-import { startBroker } from '../../../../../src/index.js'
-import { RemoteSchemas } from '../../../../../src/tools/schema-registry/remote-schemas.js'
+import { ConfigDescription } from '../../../../../src/broker/config/config-description.ts'
+import { startBroker } from '../../../../../src/index.ts'
+import { RemoteSchemas } from '../../../../../src/tools/schema-registry/remote-schemas.ts'
 import {
   fileWriter,
   record,
   samsa,
   shownValues,
-} from '../../../../support/schema-registry/schema-commands.js'
+} from '../../../../support/schema-registry/schema-commands.ts'
 
 const file = fileWriter(t)
 const ORDER = record('Order', { id: 'int' })

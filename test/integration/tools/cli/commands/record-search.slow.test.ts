@@ -1,10 +1,10 @@
 import { Kafka } from 'kafkajs'
 import t, { type Test } from 'tap'
-import { seededRandom } from '../../../../../src/env/random.js'
-import { type Seed, startBroker } from '../../../../../src/index.js'
-import { runCommand } from '../../../../../src/tools/cli/run.js'
-import { textWidth } from '../../../../../src/tools/cli/terminal/text-width.js'
-import { until } from '../../../../support/until.js'
+import { seededRandom } from '../../../../../src/env/random.ts'
+import { type Seed, startBroker } from '../../../../../src/index.ts'
+import { runCommand } from '../../../../../src/tools/cli/run.ts'
+import { textWidth } from '../../../../../src/tools/cli/terminal/text-width.ts'
+import { until } from '../../../../support/until.ts'
 
 const long = (n: number): Buffer => Buffer.from(n.toString(16).padStart(16, '0'), 'hex')
 const ESCAPED = String.raw`{"customer": "Jos\u00e9 \uae40"}`

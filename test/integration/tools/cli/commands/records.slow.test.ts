@@ -1,16 +1,16 @@
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t from 'tap'
-import { type RunningBroker, startBroker } from '../../../../../src/index.js'
+import { type RunningBroker, startBroker } from '../../../../../src/index.ts'
 import {
   JoinGroupRequest,
   JoinGroupResponse,
-} from '../../../../../src/protocol/schema/join-group.js'
-import { LazyConnections } from '../../../../../src/tools/cli/context/connections.js'
-import { runCommand } from '../../../../../src/tools/cli/run.js'
-import { parseAge } from '../../../../../src/util/age.js'
-import { assertMatch, containing } from '../../../../support/assert-match.js'
-import { temporaryDirectory } from '../../../../support/teardown.js'
+} from '../../../../../src/protocol/schema/join-group.ts'
+import { LazyConnections } from '../../../../../src/tools/cli/context/connections.ts'
+import { runCommand } from '../../../../../src/tools/cli/run.ts'
+import { parseAge } from '../../../../../src/util/age.ts'
+import { assertMatch, containing } from '../../../../support/assert-match.ts'
+import { temporaryDirectory } from '../../../../support/teardown.ts'
 
 const ORDER = { type: 'record', name: 'Order', fields: [{ name: 'total', type: 'long' }] }
 const PROTO = `syntax = "proto3"; package shop;

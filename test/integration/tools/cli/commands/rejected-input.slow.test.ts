@@ -1,8 +1,8 @@
 import { join } from 'node:path'
 import t from 'tap'
-import { startBroker } from '../../../../../src/index.js'
-import { runCommand } from '../../../../../src/tools/cli/run.js'
-import { directoryWith } from '../../../../support/files.js'
+import { startBroker } from '../../../../../src/index.ts'
+import { runCommand } from '../../../../../src/tools/cli/run.ts'
+import { directoryWith } from '../../../../support/files.ts'
 
 t.test('commands reject incomplete and contradictory options, and change nothing', async (t) => {
   await using broker = await startBroker({ seed: { topics: { a: { records: [{ value: 'x' }] } } } })

@@ -2,11 +2,11 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { gzipSync } from 'node:zlib'
 import t from 'tap'
-import { startBroker } from '../../../../../src/index.js'
-import { runCommand } from '../../../../../src/tools/cli/run.js'
-import { BinaryWriter } from '../../../../../src/tools/schema-registry/avro/binary-writer.js'
-import { assertMatch } from '../../../../support/assert-match.js'
-import { temporaryDirectory } from '../../../../support/teardown.js'
+import { startBroker } from '../../../../../src/index.ts'
+import { runCommand } from '../../../../../src/tools/cli/run.ts'
+import { BinaryWriter } from '../../../../../src/tools/schema-registry/avro/binary-writer.ts'
+import { assertMatch } from '../../../../support/assert-match.ts'
+import { temporaryDirectory } from '../../../../support/teardown.ts'
 
 const FIRST_MS = 1_593_597_600_000
 /** The third event is late. */

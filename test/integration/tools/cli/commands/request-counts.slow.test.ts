@@ -1,10 +1,10 @@
 // The requests of a command must not grow faster than its job.
 import t from 'tap'
-import { DEFAULT_MAX_IN_FLIGHT } from '../../../../../src/client/socket-transport.js'
-import type { RunningBroker, Seed } from '../../../../../src/index.js'
-import type { MetadataRequest } from '../../../../../src/protocol/schema/metadata.js'
-import { runCommand } from '../../../../../src/tools/cli/run.js'
-import { startKafka } from '../../../../support/client/kafka-fixture.js'
+import { DEFAULT_MAX_IN_FLIGHT } from '../../../../../src/client/socket-transport.ts'
+import type { RunningBroker, Seed } from '../../../../../src/index.ts'
+import type { MetadataRequest } from '../../../../../src/protocol/schema/metadata.ts'
+import { runCommand } from '../../../../../src/tools/cli/run.ts'
+import { startKafka } from '../../../../support/client/kafka-fixture.ts'
 
 const named = <T>(prefix: string, count: number, value: T): Record<string, T> =>
   Object.fromEntries(Array.from({ length: count }, (_, i) => [`${prefix}${i}`, value]))

@@ -1,11 +1,11 @@
 import { join } from 'node:path'
 import t from 'tap'
-import { type RunningBroker, startBroker } from '../../../../../src/index.js'
-import { runCommand } from '../../../../../src/tools/cli/run.js'
-import { binaryInteger } from '../../../../../src/tools/record-io/write/dead-letter-headers.js'
-import { assertMatch } from '../../../../support/assert-match.js'
-import { contentsOf, send, springHeaders } from '../../../../support/clients/dead-letters.js'
-import { temporaryDirectory } from '../../../../support/teardown.js'
+import { type RunningBroker, startBroker } from '../../../../../src/index.ts'
+import { runCommand } from '../../../../../src/tools/cli/run.ts'
+import { binaryInteger } from '../../../../../src/tools/record-io/write/dead-letter-headers.ts'
+import { assertMatch } from '../../../../support/assert-match.ts'
+import { contentsOf, send, springHeaders } from '../../../../support/clients/dead-letters.ts'
+import { temporaryDirectory } from '../../../../support/teardown.ts'
 
 /** Runs a command, and returns its notices and output. */
 async function run(broker: RunningBroker, command: string, ...args: string[]): Promise<string[]> {

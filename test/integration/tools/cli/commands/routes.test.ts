@@ -3,10 +3,10 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { Kafka, logLevel } from 'kafkajs'
 import t, { type Test } from 'tap'
-import { silentLogger } from '../../../../../src/env/logger.js'
-import { type BrokerOptions, startBroker, startCluster } from '../../../../../src/index.js'
-import { runCommand } from '../../../../../src/tools/cli/run.js'
-import { temporaryDirectory } from '../../../../support/teardown.js'
+import { silentLogger } from '../../../../../src/env/logger.ts'
+import { type BrokerOptions, startBroker, startCluster } from '../../../../../src/index.ts'
+import { runCommand } from '../../../../../src/tools/cli/run.ts'
+import { temporaryDirectory } from '../../../../support/teardown.ts'
 
 const timestamp = Date.parse('2026-01-16T00:00Z')
 const records = ['a', 'b', 'c'].map((key) => ({ key, value: key, partition: 0, timestamp }))

@@ -1,10 +1,10 @@
 import t from 'tap'
-import { systemClock } from '../../../../../src/env/time/clock.js'
-import { type RunningBroker, startBroker } from '../../../../../src/index.js'
-import { GROUPS_PER_SLICE } from '../../../../../src/tools/admin/inspect/topic-groups.js'
-import { runCommand } from '../../../../../src/tools/cli/run.js'
-import { assertMatch } from '../../../../support/assert-match.js'
-import { until } from '../../../../support/until.js'
+import { systemClock } from '../../../../../src/env/time/clock.ts'
+import { type RunningBroker, startBroker } from '../../../../../src/index.ts'
+import { GROUPS_PER_SLICE } from '../../../../../src/tools/admin/inspect/topic-groups.ts'
+import { runCommand } from '../../../../../src/tools/cli/run.ts'
+import { assertMatch } from '../../../../support/assert-match.ts'
+import { until } from '../../../../support/until.ts'
 
 const START_MS = Date.parse('2100-01-01T00:00:00Z')
 const KEEP = { 'retention.ms': '-1', 'message.timestamp.after.max.ms': `${2 ** 52}` }

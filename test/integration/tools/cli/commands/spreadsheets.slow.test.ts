@@ -2,11 +2,11 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t from 'tap'
-import { silentLogger } from '../../../../../src/env/logger.js'
-import { startBroker } from '../../../../../src/index.js'
-import { runCommand } from '../../../../../src/tools/cli/run.js'
-import { flagOf, type RowOptions } from '../../../../../src/tools/record-io/read/row-options.js'
-import { temporaryDirectory } from '../../../../support/teardown.js'
+import { silentLogger } from '../../../../../src/env/logger.ts'
+import { startBroker } from '../../../../../src/index.ts'
+import { runCommand } from '../../../../../src/tools/cli/run.ts'
+import { flagOf, type RowOptions } from '../../../../../src/tools/record-io/read/row-options.ts'
+import { temporaryDirectory } from '../../../../support/teardown.ts'
 
 const avro = (fields: Record<string, unknown>) => ({
   schema: JSON.stringify({

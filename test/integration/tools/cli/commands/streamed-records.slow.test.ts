@@ -3,12 +3,12 @@ import assert from 'node:assert/strict'
 import { PassThrough } from 'node:stream'
 import * as fc from 'fast-check'
 import t from 'tap'
-import { startBroker } from '../../../../../src/index.js'
-import type { ProduceRequest } from '../../../../../src/protocol/schema/produce.js'
-import type { CommandHost } from '../../../../../src/tools/cli/context/command.js'
-import { type ClientInvocation, parseCommandLine } from '../../../../../src/tools/cli/program.js'
-import { processHost, runToExit } from '../../../../../src/tools/cli/run.js'
-import { partitionForKey } from '../../../../../src/tools/cluster-client/partitioner.js'
+import { startBroker } from '../../../../../src/index.ts'
+import type { ProduceRequest } from '../../../../../src/protocol/schema/produce.ts'
+import type { CommandHost } from '../../../../../src/tools/cli/context/command.ts'
+import { type ClientInvocation, parseCommandLine } from '../../../../../src/tools/cli/program.ts'
+import { processHost, runToExit } from '../../../../../src/tools/cli/run.ts'
+import { partitionForKey } from '../../../../../src/tools/cluster-client/partitioner.ts'
 
 const broker = await startBroker({
   schemaRegistry: true,

@@ -1,8 +1,8 @@
 // The reading commands with the resets, the faults and the control API of a test broker.
 import t, { type Test } from 'tap'
-import { startBroker } from '../../../../../src/index.js'
-import { runCommand } from '../../../../../src/tools/cli/run.js'
-import { until } from '../../../../support/until.js'
+import { startBroker } from '../../../../../src/index.ts'
+import { runCommand } from '../../../../../src/tools/cli/run.ts'
+import { until } from '../../../../support/until.ts'
 
 async function start(t: Test) {
   const records = ['a', 'b', 'c'].map((value) => ({ value }))

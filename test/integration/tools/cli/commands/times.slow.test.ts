@@ -2,11 +2,11 @@
 import { rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t, { type Test } from 'tap'
-import { startBroker } from '../../../../../src/index.js'
-import { runCommand } from '../../../../../src/tools/cli/run.js'
-import { EVENTS, minute, writeEvents } from '../../../../support/clients/event-times.js'
-import { temporaryDirectory } from '../../../../support/teardown.js'
-import { setTimeZone } from '../../../../support/time-zone.js'
+import { startBroker } from '../../../../../src/index.ts'
+import { runCommand } from '../../../../../src/tools/cli/run.ts'
+import { EVENTS, minute, writeEvents } from '../../../../support/clients/event-times.ts'
+import { temporaryDirectory } from '../../../../support/teardown.ts'
+import { setTimeZone } from '../../../../support/time-zone.ts'
 
 const iso = (n: number): string => new Date(minute(n)).toISOString()
 const valuesOf = (records: readonly { value: string | null }[]) => records.map(({ value }) => value)

@@ -1,11 +1,11 @@
 import t from 'tap'
-import { startBroker } from '../../../../../src/index.js'
+import { startBroker } from '../../../../../src/index.ts'
 import {
   fileWriter,
   record,
   samsa,
   shownValues,
-} from '../../../../support/schema-registry/schema-commands.js'
+} from '../../../../support/schema-registry/schema-commands.ts'
 
 const file = fileWriter(t)
 const PAYMENT = record('Payment', { amount: 'int' })

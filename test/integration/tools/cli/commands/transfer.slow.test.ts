@@ -3,12 +3,12 @@ import { dirname, join } from 'node:path'
 import * as fc from 'fast-check'
 import { Kafka, logLevel } from 'kafkajs'
 import t, { type Test } from 'tap'
-import { systemClock } from '../../../../../src/env/time/clock.js'
-import { type RunningBroker, startBroker } from '../../../../../src/index.js'
-import { runCommand } from '../../../../../src/tools/cli/run.js'
-import { Progress } from '../../../../../src/tools/cli/terminal/progress.js'
-import { assertMatch } from '../../../../support/assert-match.js'
-import { temporaryDirectory } from '../../../../support/teardown.js'
+import { systemClock } from '../../../../../src/env/time/clock.ts'
+import { type RunningBroker, startBroker } from '../../../../../src/index.ts'
+import { runCommand } from '../../../../../src/tools/cli/run.ts'
+import { Progress } from '../../../../../src/tools/cli/terminal/progress.ts'
+import { assertMatch } from '../../../../support/assert-match.ts'
+import { temporaryDirectory } from '../../../../support/teardown.ts'
 
 const options = { controlPort: 0, schemaRegistry: true, config: { 'log.retention.ms': '-1' } }
 const [source, target] = await Promise.all([startBroker(options), startBroker(options)])

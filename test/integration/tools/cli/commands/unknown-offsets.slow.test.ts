@@ -1,21 +1,21 @@
 import t from 'tap'
-import { MemoryDisk } from '../../../../../src/env/disk/memory-disk.js'
+import { MemoryDisk } from '../../../../../src/env/disk/memory-disk.ts'
 import {
   WriteShareGroupStateRequest,
   WriteShareGroupStateResponse,
-} from '../../../../../src/protocol/schema/write-share-group-state.js'
-import { runCommand } from '../../../../../src/tools/cli/run.js'
-import { type DiagramState, leaderOf } from '../../../../../src/tools/console/diagram/model.js'
-import { loadConsole } from '../../../../../src/tools/console/load-console.js'
+} from '../../../../../src/protocol/schema/write-share-group-state.ts'
+import { runCommand } from '../../../../../src/tools/cli/run.ts'
+import { type DiagramState, leaderOf } from '../../../../../src/tools/console/diagram/model.ts'
+import { loadConsole } from '../../../../../src/tools/console/load-console.ts'
 import {
   type GroupDetail,
   groupDetail,
-} from '../../../../../src/tools/diagnostics/diagnosis/evidence/group-detail.js'
-import { EmbeddedBroker } from '../../../../../src/tools/embedded/embedded-broker.js'
-import { assertMatch } from '../../../../support/assert-match.js'
-import { kafkaAt, startKafka, startKafkaCluster } from '../../../../support/client/kafka-fixture.js'
-import { freePort } from '../../../../support/ports.js'
-import { until } from '../../../../support/until.js'
+} from '../../../../../src/tools/diagnostics/diagnosis/evidence/group-detail.ts'
+import { EmbeddedBroker } from '../../../../../src/tools/embedded/embedded-broker.ts'
+import { assertMatch } from '../../../../support/assert-match.ts'
+import { kafkaAt, startKafka, startKafkaCluster } from '../../../../support/client/kafka-fixture.ts'
+import { freePort } from '../../../../support/ports.ts'
+import { until } from '../../../../support/until.ts'
 
 const shareGroups = { s: { offsets: { t: 1 } } }
 const recordsIn = (...partitions: number[]) =>

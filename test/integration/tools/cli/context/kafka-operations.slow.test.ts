@@ -1,7 +1,7 @@
 import kafkajs from 'kafkajs'
 import t from 'tap'
-import { runCommand } from '../../../../../src/tools/cli/run.js'
-import { startKafka } from '../../../../support/client/kafka-fixture.js'
+import { runCommand } from '../../../../../src/tools/cli/run.ts'
+import { startKafka } from '../../../../support/client/kafka-fixture.ts'
 
 t.test('the request count for group offsets does not grow with the partition count', async (t) => {
   const records = Array.from({ length: 5 }, (_, partition) => ({ partition, value: 'x' }))

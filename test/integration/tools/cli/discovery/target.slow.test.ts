@@ -2,11 +2,11 @@
 import { mkdirSync, realpathSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t, { type Test } from 'tap'
-import { NodeDisk } from '../../../../../src/env/disk/node-disk.js'
-import type { BrokerState } from '../../../../../src/tools/cli/discovery/broker-record.js'
-import { writeMarker } from '../../../../../src/tools/cli/discovery/data-directory.js'
-import { chooseTarget } from '../../../../../src/tools/cli/discovery/target.js'
-import { directoryWith } from '../../../../support/files.js'
+import { NodeDisk } from '../../../../../src/env/disk/node-disk.ts'
+import type { BrokerState } from '../../../../../src/tools/cli/discovery/broker-record.ts'
+import { writeMarker } from '../../../../../src/tools/cli/discovery/data-directory.ts'
+import { chooseTarget } from '../../../../../src/tools/cli/discovery/target.ts'
+import { directoryWith } from '../../../../support/files.ts'
 
 const FACTS = {
   place: ['root', 'subdirectory'],
@@ -66,8 +66,10 @@ type Brokers = Partial<Record<(typeof BROKERS)[number], Partial<BrokerState>>>
 class Machine {
   readonly root: string
   readonly environment: Record<string, string>
+  private readonly home: string
 
-  private constructor(private readonly home: string) {
+  private constructor(home: string) {
+    this.home = home
     this.root = join(home, 'project')
     this.environment = { XDG_STATE_HOME: home, XDG_CONFIG_HOME: home, TMPDIR: home }
   }

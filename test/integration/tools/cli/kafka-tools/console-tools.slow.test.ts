@@ -2,16 +2,16 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { Kafka, logLevel, Partitioners } from 'kafkajs'
 import t from 'tap'
-import { startBroker } from '../../../../../src/index.js'
+import { startBroker } from '../../../../../src/index.ts'
 import {
   kafkaReadyLines,
   serverStartArguments,
-} from '../../../../../src/tools/cli/kafka-tools/server-start.js'
-import { parseCommandLine } from '../../../../../src/tools/cli/program.js'
-import { containing } from '../../../../support/assert-match.js'
-import { runOwnTool } from '../../../../support/own-tool.js'
-import { temporaryDirectory } from '../../../../support/teardown.js'
-import { until } from '../../../../support/until.js'
+} from '../../../../../src/tools/cli/kafka-tools/server-start.ts'
+import { parseCommandLine } from '../../../../../src/tools/cli/program.ts'
+import { containing } from '../../../../support/assert-match.ts'
+import { runOwnTool } from '../../../../support/own-tool.ts'
+import { temporaryDirectory } from '../../../../support/teardown.ts'
+import { until } from '../../../../support/until.ts'
 
 // test/oracle/tools.test.ts compares the output with Apache Kafka's tools.
 

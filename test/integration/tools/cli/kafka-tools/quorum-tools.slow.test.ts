@@ -1,9 +1,9 @@
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t from 'tap'
-import { startBroker } from '../../../../../src/index.js'
-import { runTool } from '../../../../../src/tools/cli/kafka-tools/run.js'
-import { temporaryDirectory } from '../../../../support/teardown.js'
+import { startBroker } from '../../../../../src/index.ts'
+import { runTool } from '../../../../../src/tools/cli/kafka-tools/run.ts'
+import { temporaryDirectory } from '../../../../support/teardown.ts'
 
 // The expected output is that of Apache Kafka 4.3.1's tools.
 

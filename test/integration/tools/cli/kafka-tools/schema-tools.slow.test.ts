@@ -1,7 +1,7 @@
 // test/compat/serializers compares random values with Confluent's serializers and Apache Avro.
 import t from 'tap'
-import { startBroker } from '../../../../../src/index.js'
-import { runOwnTool } from '../../../../support/own-tool.js'
+import { startBroker } from '../../../../../src/index.ts'
+import { runOwnTool } from '../../../../support/own-tool.ts'
 
 const broker = await startBroker({ schemaRegistry: true })
 t.teardown(() => broker.close())

@@ -1,10 +1,10 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t from 'tap'
-import { startBroker } from '../../../../../src/index.js'
-import { propertiesText } from '../../../../../src/protocol/java/properties.js'
-import { runTool } from '../../../../../src/tools/cli/kafka-tools/run.js'
-import { temporaryDirectory } from '../../../../support/teardown.js'
+import { startBroker } from '../../../../../src/index.ts'
+import { propertiesText } from '../../../../../src/protocol/java/properties.ts'
+import { runTool } from '../../../../../src/tools/cli/kafka-tools/run.ts'
+import { temporaryDirectory } from '../../../../support/teardown.ts'
 
 // The expected output is that of Apache Kafka's tools.
 

@@ -2,19 +2,19 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t, { type Test } from 'tap'
-import { silentLogger } from '../../../../../src/env/logger.js'
+import { silentLogger } from '../../../../../src/env/logger.ts'
 import {
   type RunningBroker,
   type RunningCluster,
   startBroker,
   startCluster,
-} from '../../../../../src/index.js'
-import { parseCommandLine } from '../../../../../src/tools/cli/program.js'
-import { runCommand } from '../../../../../src/tools/cli/run.js'
-import { OwnRecord } from '../../../../../src/tools/cli/start/own-record.js'
-import { startNodes } from '../../../../../src/tools/cli/start/start-nodes.js'
-import { assertMatch } from '../../../../support/assert-match.js'
-import { temporaryDirectory } from '../../../../support/teardown.js'
+} from '../../../../../src/index.ts'
+import { parseCommandLine } from '../../../../../src/tools/cli/program.ts'
+import { runCommand } from '../../../../../src/tools/cli/run.ts'
+import { OwnRecord } from '../../../../../src/tools/cli/start/own-record.ts'
+import { startNodes } from '../../../../../src/tools/cli/start/start-nodes.ts'
+import { assertMatch } from '../../../../support/assert-match.ts'
+import { temporaryDirectory } from '../../../../support/teardown.ts'
 
 type Broker = RunningBroker | RunningCluster
 type Start = (directory: string) => Promise<Broker>

@@ -1,10 +1,10 @@
 import { once } from 'node:events'
 import net from 'node:net'
 import t from 'tap'
-import { silentLogger } from '../../../../../src/env/logger.js'
-import { startBroker } from '../../../../../src/index.js'
-import type { ExchangeDetail } from '../../../../../src/tools/capture/views.js'
-import { openTap } from '../../../../../src/tools/cli/commands/traffic/open-tap.js'
+import { silentLogger } from '../../../../../src/env/logger.ts'
+import { startBroker } from '../../../../../src/index.ts'
+import type { ExchangeDetail } from '../../../../../src/tools/capture/views.ts'
+import { openTap } from '../../../../../src/tools/cli/commands/traffic/open-tap.ts'
 import {
   batch,
   bytesOf,
@@ -15,9 +15,9 @@ import {
   sized,
   VERSIONS_BODY,
   VERSIONS_REQUEST,
-} from '../../../../support/protocol/mistaken-frames.js'
-import type { Teardown } from '../../../../support/teardown.js'
-import { until } from '../../../../support/until.js'
+} from '../../../../support/protocol/mistaken-frames.ts'
+import type { Teardown } from '../../../../support/teardown.ts'
+import { until } from '../../../../support/until.ts'
 
 const host = '127.0.0.1'
 

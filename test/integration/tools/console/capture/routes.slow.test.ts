@@ -1,9 +1,9 @@
 import t from 'tap'
-import { ApiKey } from '../../../../../src/protocol/api-keys.js'
-import { assertMatch } from '../../../../support/assert-match.js'
-import { ControlFixture } from '../../../../support/harness/control/control-fixture.js'
-import { RawClient, requestFrame } from '../../../../support/network/server-fixture.js'
-import type { Teardown } from '../../../../support/teardown.js'
+import { ApiKey } from '../../../../../src/protocol/api-keys.ts'
+import { assertMatch } from '../../../../support/assert-match.ts'
+import { ControlFixture } from '../../../../support/harness/control/control-fixture.ts'
+import { RawClient, requestFrame } from '../../../../support/network/server-fixture.ts'
+import type { Teardown } from '../../../../support/teardown.ts'
 
 const EXCHANGES = '/console/api/exchanges'
 

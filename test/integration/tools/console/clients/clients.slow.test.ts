@@ -1,13 +1,13 @@
 import { Kafka } from 'kafkajs'
 import t from 'tap'
-import { type RunningBroker, startBroker } from '../../../../../src/index.js'
+import { type RunningBroker, startBroker } from '../../../../../src/index.ts'
 import type {
   ClientSummary,
   ClientsOverview,
-} from '../../../../../src/tools/console/clients/clients.js'
-import { assertMatch } from '../../../../support/assert-match.js'
-import type { Teardown } from '../../../../support/teardown.js'
-import { until } from '../../../../support/until.js'
+} from '../../../../../src/tools/console/clients/clients.ts'
+import { assertMatch } from '../../../../support/assert-match.ts'
+import type { Teardown } from '../../../../support/teardown.ts'
+import { until } from '../../../../support/until.ts'
 
 const records = (count: number, partition = 0) =>
   Array.from({ length: count }, (_, i) => ({ value: `${i}`, partition }))

@@ -1,10 +1,10 @@
 import { type Consumer, Kafka, logLevel } from 'kafkajs'
 import t, { type Test } from 'tap'
-import { startBroker, startCluster } from '../../../../../src/index.js'
-import type { BrokerDiagnosis } from '../../../../../src/tools/console/clients/routes.js'
-import { assertMatch } from '../../../../support/assert-match.js'
-import { safeDisconnect } from '../../../../support/clients/kafkajs.js'
-import { until } from '../../../../support/until.js'
+import { startBroker, startCluster } from '../../../../../src/index.ts'
+import type { BrokerDiagnosis } from '../../../../../src/tools/console/clients/routes.ts'
+import { assertMatch } from '../../../../support/assert-match.ts'
+import { safeDisconnect } from '../../../../support/clients/kafkajs.ts'
+import { until } from '../../../../support/until.ts'
 
 /** Exceeds the time after which a sentence mentions that a consumer has not fetched. */
 const PAUSE_MS = 4000

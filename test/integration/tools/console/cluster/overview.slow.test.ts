@@ -2,10 +2,10 @@ import t from 'tap'
 import {
   brokerSettings,
   clusterOverview,
-} from '../../../../../src/tools/console/cluster/overview.js'
-import { quorumView } from '../../../../../src/tools/console/cluster/quorum.js'
-import { assertMatch } from '../../../../support/assert-match.js'
-import { startKafkaCluster } from '../../../../support/client/kafka-fixture.js'
+} from '../../../../../src/tools/console/cluster/overview.ts'
+import { quorumView } from '../../../../../src/tools/console/cluster/quorum.ts'
+import { assertMatch } from '../../../../support/assert-match.ts'
+import { startKafkaCluster } from '../../../../support/client/kafka-fixture.ts'
 
 t.test('reports leaders, in-sync replicas and offline replicas', async (t) => {
   const { cluster, kafka } = await startKafkaCluster(t, { config: { 'num.io.threads': '3' } })

@@ -1,11 +1,11 @@
 import t from 'tap'
-import type { ClientsOverview } from '../../../../../src/tools/console/clients/clients.js'
-import type { GroupsOverview } from '../../../../../src/tools/console/groups/overview.js'
-import type { DiagnosedGroup } from '../../../../../src/tools/console/groups/routes.js'
-import { assertMatch } from '../../../../support/assert-match.js'
-import { ControlFixture } from '../../../../support/harness/control/control-fixture.js'
-import { ShareMember } from '../../../../support/share-member.js'
-import type { Teardown } from '../../../../support/teardown.js'
+import type { ClientsOverview } from '../../../../../src/tools/console/clients/clients.ts'
+import type { GroupsOverview } from '../../../../../src/tools/console/groups/overview.ts'
+import type { DiagnosedGroup } from '../../../../../src/tools/console/groups/routes.ts'
+import { assertMatch } from '../../../../support/assert-match.ts'
+import { ControlFixture } from '../../../../support/harness/control/control-fixture.ts'
+import { ShareMember } from '../../../../support/share-member.ts'
+import type { Teardown } from '../../../../support/teardown.ts'
 
 const GROUP = 'workers'
 

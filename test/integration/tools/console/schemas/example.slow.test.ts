@@ -1,5 +1,5 @@
 import t from 'tap'
-import { startBroker } from '../../../../../src/index.js'
+import { startBroker } from '../../../../../src/index.ts'
 
 t.test("generates the produce form's examples in one worker thread", async (t) => {
   const schema = { type: 'enum', name: 'Method', symbols: ['CARD'] }

@@ -1,29 +1,33 @@
 import t, { type Test } from 'tap'
-import { silentLogger } from '../../../../../src/env/logger.js'
-import { type Random, seededRandom } from '../../../../../src/env/random.js'
-import { type BrokerOptions, startBroker, startCluster } from '../../../../../src/index.js'
-import { writeMessageSet } from '../../../../../src/protocol/records/legacy/message-set.js'
-import type { FetchRequest, FetchResponse } from '../../../../../src/protocol/schema/fetch.js'
+import { silentLogger } from '../../../../../src/env/logger.ts'
+import { type Random, seededRandom } from '../../../../../src/env/random.ts'
+import { type BrokerOptions, startBroker, startCluster } from '../../../../../src/index.ts'
+import { writeMessageSet } from '../../../../../src/protocol/records/legacy/message-set.ts'
+import type { FetchRequest, FetchResponse } from '../../../../../src/protocol/schema/fetch.ts'
 import type {
   GroupsResponse,
   SearchedTopics,
-} from '../../../../../src/tools/console/search/routes.js'
-import { type SearchPage, searchStep } from '../../../../../src/tools/console/search/search-step.js'
-import { queryOf } from '../../../../../src/tools/console/topics/page-query.js'
-import { selectForResend } from '../../../../../src/tools/console/topics/resend.js'
+} from '../../../../../src/tools/console/search/routes.ts'
+import { type SearchPage, searchStep } from '../../../../../src/tools/console/search/search-step.ts'
+import { queryOf } from '../../../../../src/tools/console/topics/page-query.ts'
+import { selectForResend } from '../../../../../src/tools/console/topics/resend.ts'
 import {
   recordId,
   SearchResults,
-} from '../../../../../src/tools/console/web/search/search-results.js'
-import type { Condition } from '../../../../../src/tools/record-io/display/record-filter.js'
-import { assertMatch } from '../../../../support/assert-match.js'
-import { startKafka } from '../../../../support/client/kafka-fixture.js'
+} from '../../../../../src/tools/console/web/search/search-results.ts'
+import type { Condition } from '../../../../../src/tools/record-io/display/record-filter.ts'
+import { assertMatch } from '../../../../support/assert-match.ts'
+import { startKafka } from '../../../../support/client/kafka-fixture.ts'
 
 const HIT: Condition = { place: 'any', operator: 'contains', text: 'hit' }
 
 /** Runs searches as the page does. */
 class SearchClient {
-  constructor(private readonly controlUrl: string) {}
+  private readonly controlUrl: string
+
+  constructor(controlUrl: string) {
+    this.controlUrl = controlUrl
+  }
 
   async send<T>(path: string, body?: object): Promise<T> {
     const headers = { 'content-type': 'application/json' }

@@ -1,6 +1,6 @@
 import t from 'tap'
-import { assertMatch } from '../../../../support/assert-match.js'
-import { ControlFixture } from '../../../../support/harness/control/control-fixture.js'
+import { assertMatch } from '../../../../support/assert-match.ts'
+import { ControlFixture } from '../../../../support/harness/control/control-fixture.ts'
 
 t.test('serves the console alongside the control API', async (t) => {
   const control = await ControlFixture.start(t)

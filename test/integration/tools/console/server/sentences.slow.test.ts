@@ -1,5 +1,5 @@
 import t from 'tap'
-import { startBroker } from '../../../../../src/index.js'
+import { startBroker } from '../../../../../src/index.ts'
 
 const seed = {
   topics: { kv: { configs: { 'cleanup.policy': 'compact' }, records: [{ key: 'a', value: 'b' }] } },

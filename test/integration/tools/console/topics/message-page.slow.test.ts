@@ -1,18 +1,18 @@
 import { Kafka } from 'kafkajs'
 import t from 'tap'
-import { systemClock } from '../../../../../src/env/time/clock.js'
-import type { Brokers } from '../../../../../src/tools/cluster-client/brokers.js'
+import { systemClock } from '../../../../../src/env/time/clock.ts'
+import type { Brokers } from '../../../../../src/tools/cluster-client/brokers.ts'
 import {
   type MessagePage,
   messagePage,
   type PageQuery,
-} from '../../../../../src/tools/console/topics/message-page.js'
+} from '../../../../../src/tools/console/topics/message-page.ts'
 import {
   messageRow,
   type StoredRecord,
-} from '../../../../../src/tools/record-io/display/message-row.js'
-import { recordFilter } from '../../../../../src/tools/record-io/display/record-filter.js'
-import { startKafka } from '../../../../support/client/kafka-fixture.js'
+} from '../../../../../src/tools/record-io/display/message-row.ts'
+import { recordFilter } from '../../../../../src/tools/record-io/display/record-filter.ts'
+import { startKafka } from '../../../../support/client/kafka-fixture.ts'
 
 const NEWEST = { at: { edge: 'newest' }, direction: 'before' } as const
 const OLDEST = { at: { edge: 'oldest' }, direction: 'after' } as const

@@ -1,20 +1,20 @@
 import t from 'tap'
-import { systemClock } from '../../../../../src/env/time/clock.js'
-import { Admin } from '../../../../../src/tools/admin/admin.js'
-import { messagePage } from '../../../../../src/tools/console/topics/message-page.js'
-import { topicDetail, topicsOverview } from '../../../../../src/tools/console/topics/topic-views.js'
-import { displayBytes } from '../../../../../src/tools/record-io/display/display-bytes.js'
-import { exportedLine } from '../../../../../src/tools/record-io/display/export-lines.js'
-import { parseJsonLines } from '../../../../../src/tools/record-io/json/json-lines.js'
-import { PackedRecords } from '../../../../../src/tools/record-io/write/packed-records.js'
-import { produceRecords } from '../../../../../src/tools/record-io/write/produce-records.js'
-import { TopicWriter } from '../../../../../src/tools/record-io/write/topic-writer.js'
-import { assertMatch } from '../../../../support/assert-match.js'
+import { systemClock } from '../../../../../src/env/time/clock.ts'
+import { Admin } from '../../../../../src/tools/admin/admin.ts'
+import { messagePage } from '../../../../../src/tools/console/topics/message-page.ts'
+import { topicDetail, topicsOverview } from '../../../../../src/tools/console/topics/topic-views.ts'
+import { displayBytes } from '../../../../../src/tools/record-io/display/display-bytes.ts'
+import { exportedLine } from '../../../../../src/tools/record-io/display/export-lines.ts'
+import { parseJsonLines } from '../../../../../src/tools/record-io/json/json-lines.ts'
+import { PackedRecords } from '../../../../../src/tools/record-io/write/packed-records.ts'
+import { produceRecords } from '../../../../../src/tools/record-io/write/produce-records.ts'
+import { TopicWriter } from '../../../../../src/tools/record-io/write/topic-writer.ts'
+import { assertMatch } from '../../../../support/assert-match.ts'
 import {
   readTopic,
   startKafka,
   startKafkaCluster,
-} from '../../../../support/client/kafka-fixture.js'
+} from '../../../../support/client/kafka-fixture.ts'
 
 t.test('describes and alters topics', async (t) => {
   const { kafka } = await startKafkaCluster(t, { brokers: 2 })

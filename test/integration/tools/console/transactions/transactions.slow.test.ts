@@ -1,13 +1,13 @@
 import { Kafka } from 'kafkajs'
 import t from 'tap'
-import { buildBatch } from '../../../../../src/protocol/records/index.js'
-import { Admin } from '../../../../../src/tools/admin/admin.js'
-import { abortOpenTransaction } from '../../../../../src/tools/console/transactions/abort.js'
-import { transactionsOverview } from '../../../../../src/tools/diagnostics/diagnosis/evidence/transactions.js'
-import { assertMatch } from '../../../../support/assert-match.js'
-import { Fixture } from '../../../../support/broker-fixture.js'
-import { kafkaAt, startKafka, startKafkaCluster } from '../../../../support/client/kafka-fixture.js'
-import { until } from '../../../../support/until.js'
+import { buildBatch } from '../../../../../src/protocol/records/index.ts'
+import { Admin } from '../../../../../src/tools/admin/admin.ts'
+import { abortOpenTransaction } from '../../../../../src/tools/console/transactions/abort.ts'
+import { transactionsOverview } from '../../../../../src/tools/diagnostics/diagnosis/evidence/transactions.ts'
+import { assertMatch } from '../../../../support/assert-match.ts'
+import { Fixture } from '../../../../support/broker-fixture.ts'
+import { kafkaAt, startKafka, startKafkaCluster } from '../../../../support/client/kafka-fixture.ts'
+import { until } from '../../../../support/until.ts'
 
 t.test('lists an open transaction with its blocked partitions and aborts it', async (t) => {
   const { broker, kafka } = await startKafka(t, { seed: { topics: { paid: {} } } })

@@ -1,12 +1,12 @@
 import { deserialize, serialize } from 'node:v8'
 import t from 'tap'
-import { ErrorCode } from '../../../../../src/protocol/errors.js'
-import { buildBatch } from '../../../../../src/protocol/records/index.js'
-import { assertMatch } from '../../../../support/assert-match.js'
-import { type Body, Fixture, type FixtureClient } from '../../../../support/broker-fixture.js'
-import { subscription } from '../../../../support/requests/consumer-requests.js'
-import { temporaryDirectory } from '../../../../support/teardown.js'
-import { until } from '../../../../support/until.js'
+import { ErrorCode } from '../../../../../src/protocol/errors.ts'
+import { buildBatch } from '../../../../../src/protocol/records/index.ts'
+import { assertMatch } from '../../../../support/assert-match.ts'
+import { type Body, Fixture, type FixtureClient } from '../../../../support/broker-fixture.ts'
+import { subscription } from '../../../../support/requests/consumer-requests.ts'
+import { temporaryDirectory } from '../../../../support/teardown.ts'
+import { until } from '../../../../support/until.ts'
 
 const CONSUMER = subscription(['a'])
 

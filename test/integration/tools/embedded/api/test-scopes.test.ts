@@ -1,8 +1,8 @@
 import { Kafka, logLevel } from 'kafkajs'
 import t from 'tap'
-import { type RunningBrokers, startBroker, startCluster } from '../../../../../src/index.js'
-import { assertMatch, containing } from '../../../../support/assert-match.js'
-import { ControlFixture } from '../../../../support/harness/control/control-fixture.js'
+import { type RunningBrokers, startBroker, startCluster } from '../../../../../src/index.ts'
+import { assertMatch, containing } from '../../../../support/assert-match.ts'
+import { ControlFixture } from '../../../../support/harness/control/control-fixture.ts'
 
 const seed = {
   topics: { orders: { records: [{ value: 'a' }, { value: 'b' }] } },

@@ -2,12 +2,12 @@
 import { rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t, { type Test } from 'tap'
-import { type RunningBroker, startBroker, startCluster } from '../../../../../src/index.js'
-import { parseCommandLine } from '../../../../../src/tools/cli/program.js'
-import { RemoteSchemas } from '../../../../../src/tools/schema-registry/remote-schemas.js'
-import { assertMatch } from '../../../../support/assert-match.js'
-import { clientOf, producerOf } from '../../../../support/clients/kafkajs.js'
-import { temporaryDirectory } from '../../../../support/teardown.js'
+import { type RunningBroker, startBroker, startCluster } from '../../../../../src/index.ts'
+import { parseCommandLine } from '../../../../../src/tools/cli/program.ts'
+import { RemoteSchemas } from '../../../../../src/tools/schema-registry/remote-schemas.ts'
+import { assertMatch } from '../../../../support/assert-match.ts'
+import { clientOf, producerOf } from '../../../../support/clients/kafkajs.ts'
+import { temporaryDirectory } from '../../../../support/teardown.ts'
 
 const CLONE = 'test/golden/clone-v1'
 const USER = { type: 'record', name: 'User', fields: [{ name: 'name', type: 'string' }] }

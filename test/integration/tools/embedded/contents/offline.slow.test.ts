@@ -1,7 +1,7 @@
 // A copy never takes an offline partition for an empty one.
 import t, { type Test } from 'tap'
-import { startCluster } from '../../../../../src/index.js'
-import { temporaryDirectory } from '../../../../support/teardown.js'
+import { startCluster } from '../../../../../src/index.ts'
+import { temporaryDirectory } from '../../../../support/teardown.ts'
 
 /** Starts a cluster whose stopped broker has the only replica of a record. */
 async function degraded(t: Test, options = {}) {

@@ -1,8 +1,8 @@
 // Restored batches must not make the log take a new write for a duplicate, or for a gap.
 import t, { type Test } from 'tap'
-import { type RunningBroker, startBroker } from '../../../../../src/index.js'
-import { clientOf, producerOf } from '../../../../support/clients/kafkajs.js'
-import { freePort } from '../../../../support/ports.js'
+import { type RunningBroker, startBroker } from '../../../../../src/index.ts'
+import { clientOf, producerOf } from '../../../../support/clients/kafkajs.ts'
+import { freePort } from '../../../../support/ports.ts'
 
 async function connect(t: Test, { bootstrapServers }: RunningBroker) {
   const producer = producerOf(clientOf(bootstrapServers), { idempotent: true })

@@ -1,7 +1,7 @@
 import t from 'tap'
-import { ApiKey } from '../../../../../src/protocol/api-keys.js'
-import { assertMatch } from '../../../../support/assert-match.js'
-import { ControlFixture } from '../../../../support/harness/control/control-fixture.js'
+import { ApiKey } from '../../../../../src/protocol/api-keys.ts'
+import { assertMatch } from '../../../../support/assert-match.ts'
+import { ControlFixture } from '../../../../support/harness/control/control-fixture.ts'
 
 t.test('the OpenAPI document lists exactly the routes that exist', async (t) => {
   const control = await ControlFixture.start(t)

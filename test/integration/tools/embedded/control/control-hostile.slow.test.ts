@@ -1,13 +1,13 @@
 import { once } from 'node:events'
 import { connect, createSecureContext } from 'node:tls'
 import t, { type Test } from 'tap'
-import type { HttpHandler, HttpLimits } from '../../../../../src/env/net/http.js'
-import { systemHttp } from '../../../../../src/env/net/node-http.js'
-import type { TlsServer } from '../../../../../src/env/net/tls.js'
-import { Authority } from '../../../../../src/security/authority/authority.js'
-import { LIMITS } from '../../../../../src/tools/embedded/control/control-server.js'
-import { ControlFixture, RawHttp } from '../../../../support/harness/control/control-fixture.js'
-import { until } from '../../../../support/until.js'
+import type { HttpHandler, HttpLimits } from '../../../../../src/env/net/http.ts'
+import { systemHttp } from '../../../../../src/env/net/node-http.ts'
+import type { TlsServer } from '../../../../../src/env/net/tls.ts'
+import { Authority } from '../../../../../src/security/authority/authority.ts'
+import { LIMITS } from '../../../../../src/tools/embedded/control/control-server.ts'
+import { ControlFixture, RawHttp } from '../../../../support/harness/control/control-fixture.ts'
+import { until } from '../../../../support/until.ts'
 
 const head = (...lines: string[]): string => `${lines.join('\r\n')}\r\n\r\n`
 

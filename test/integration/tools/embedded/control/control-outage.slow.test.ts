@@ -1,5 +1,5 @@
 import t from 'tap'
-import { ControlFixture } from '../../../../support/harness/control/control-fixture.js'
+import { ControlFixture } from '../../../../support/harness/control/control-fixture.ts'
 
 t.test('a failed broker rejects changes, and a reset recovers it', async (t) => {
   const control = await ControlFixture.start(t)

@@ -1,9 +1,9 @@
 import t from 'tap'
-import { runCommand } from '../../../../../src/tools/cli/run.js'
-import { assertMatch } from '../../../../support/assert-match.js'
-import { metadataBody } from '../../../../support/broker-fixture.js'
-import { ControlFixture } from '../../../../support/harness/control/control-fixture.js'
-import { until } from '../../../../support/until.js'
+import { runCommand } from '../../../../../src/tools/cli/run.ts'
+import { assertMatch } from '../../../../support/assert-match.ts'
+import { metadataBody } from '../../../../support/broker-fixture.ts'
+import { ControlFixture } from '../../../../support/harness/control/control-fixture.ts'
+import { until } from '../../../../support/until.ts'
 
 t.test('the control API is disabled without a control port', async (t) => {
   const { broker } = await ControlFixture.start(t, { controlPort: undefined as never })

@@ -1,12 +1,12 @@
 import t from 'tap'
-import { startCluster } from '../../../../../src/index.js'
+import { startCluster } from '../../../../../src/index.ts'
 import {
   type IsolatedBroker,
   IsolatedBrokers,
   MAX_ISOLATED_BROKERS,
-} from '../../../../../src/tools/embedded/api/isolated-brokers.js'
-import { type Body, Fixture } from '../../../../support/broker-fixture.js'
-import { temporaryDirectory } from '../../../../support/teardown.js'
+} from '../../../../../src/tools/embedded/api/isolated-brokers.ts'
+import { type Body, Fixture } from '../../../../support/broker-fixture.ts'
+import { temporaryDirectory } from '../../../../support/teardown.ts'
 
 const seed = { topics: { orders: { records: [{ value: 'seeded' }] } } }
 const headers = { authorization: 'Bearer secret', 'content-type': 'application/json' }

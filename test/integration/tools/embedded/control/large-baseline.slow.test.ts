@@ -1,7 +1,7 @@
 import t from 'tap'
-import { startBroker } from '../../../../../src/index.js'
-import { runCommand } from '../../../../../src/tools/cli/run.js'
-import { temporaryDirectory } from '../../../../support/teardown.js'
+import { startBroker } from '../../../../../src/index.ts'
+import { runCommand } from '../../../../../src/tools/cli/run.ts'
+import { temporaryDirectory } from '../../../../support/teardown.ts'
 
 t.test('a seed copies no large directory, and the next reset deletes nothing', async (t) => {
   const broker = await startBroker({ directory: temporaryDirectory(t), controlPort: 0 })

@@ -1,13 +1,13 @@
 import t, { type Test } from 'tap'
-import type { HttpHandler } from '../../../../../src/env/net/http.js'
-import { systemHttp } from '../../../../../src/env/net/node-http.js'
-import { startBroker } from '../../../../../src/index.js'
-import { LIMITS } from '../../../../../src/tools/embedded/control/control-server.js'
-import { COMMAND_USER_AGENT } from '../../../../../src/tools/embedded/control/endpoint.js'
-import type { EmbeddedBroker } from '../../../../../src/tools/embedded/embedded-broker.js'
-import { lazyHandler } from '../../../../../src/tools/http/lazy-handler.js'
-import { ControlFixture, RawHttp } from '../../../../support/harness/control/control-fixture.js'
-import { until } from '../../../../support/until.js'
+import type { HttpHandler } from '../../../../../src/env/net/http.ts'
+import { systemHttp } from '../../../../../src/env/net/node-http.ts'
+import { startBroker } from '../../../../../src/index.ts'
+import { LIMITS } from '../../../../../src/tools/embedded/control/control-server.ts'
+import { COMMAND_USER_AGENT } from '../../../../../src/tools/embedded/control/endpoint.ts'
+import type { EmbeddedBroker } from '../../../../../src/tools/embedded/embedded-broker.ts'
+import { lazyHandler } from '../../../../../src/tools/http/lazy-handler.ts'
+import { ControlFixture, RawHttp } from '../../../../support/harness/control/control-fixture.ts'
+import { until } from '../../../../support/until.ts'
 
 const respond = (status: number, body = '') => ({ status, headers: {}, body })
 

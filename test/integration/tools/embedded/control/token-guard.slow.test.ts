@@ -1,8 +1,8 @@
 import t from 'tap'
-import type { HttpHandler, HttpHead, HttpResponse } from '../../../../../src/env/net/http.js'
-import { type RunningBrokers, startBroker, startCluster } from '../../../../../src/index.js'
-import { ControlClient } from '../../../../../src/tools/cli/context/control-client.js'
-import { TokenGuard } from '../../../../../src/tools/embedded/control/token-guard.js'
+import type { HttpHandler, HttpHead, HttpResponse } from '../../../../../src/env/net/http.ts'
+import { type RunningBrokers, startBroker, startCluster } from '../../../../../src/index.ts'
+import { ControlClient } from '../../../../../src/tools/cli/context/control-client.ts'
+import { TokenGuard } from '../../../../../src/tools/embedded/control/token-guard.ts'
 
 const TOKEN = 'c2VjcmV0'
 const ok: HttpResponse = { status: 200, headers: {}, body: 'inside' }

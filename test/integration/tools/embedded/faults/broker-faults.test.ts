@@ -1,11 +1,11 @@
 import t from 'tap'
-import { DiskError } from '../../../../../src/env/disk/disk.js'
-import { MemoryDisk } from '../../../../../src/env/disk/memory-disk.js'
-import { ErrorCode } from '../../../../../src/protocol/errors.js'
-import { FaultyDisk } from '../../../../../src/tools/embedded/faults/faulty-disk.js'
-import { assertMatch } from '../../../../support/assert-match.js'
-import { Fixture, metadataBody } from '../../../../support/broker-fixture.js'
-import { until } from '../../../../support/until.js'
+import { DiskError } from '../../../../../src/env/disk/disk.ts'
+import { MemoryDisk } from '../../../../../src/env/disk/memory-disk.ts'
+import { ErrorCode } from '../../../../../src/protocol/errors.ts'
+import { FaultyDisk } from '../../../../../src/tools/embedded/faults/faulty-disk.ts'
+import { assertMatch } from '../../../../support/assert-match.ts'
+import { Fixture, metadataBody } from '../../../../support/broker-fixture.ts'
+import { until } from '../../../../support/until.ts'
 
 t.test('down closes connections and refuses new ones until up', async (t) => {
   const fixture = await Fixture.start(t)

@@ -1,10 +1,10 @@
 import t, { type Test } from 'tap'
-import { ApiKey, type ApiName, apiName } from '../../../../../src/protocol/api-keys.js'
-import { apis } from '../../../../../src/protocol/apis.js'
-import { includes } from '../../../../../src/protocol/codec/index.js'
-import type { Fault } from '../../../../../src/tools/embedded/faults/faults.js'
-import { type Body, Fixture } from '../../../../support/broker-fixture.js'
-import { sampleMessage } from '../../../../support/harness/faults/sample-message.js'
+import { ApiKey, type ApiName, apiName } from '../../../../../src/protocol/api-keys.ts'
+import { apis } from '../../../../../src/protocol/apis.ts'
+import { includes } from '../../../../../src/protocol/codec/index.ts'
+import type { Fault } from '../../../../../src/tools/embedded/faults/faults.ts'
+import { type Body, Fixture } from '../../../../support/broker-fixture.ts'
+import { sampleMessage } from '../../../../support/harness/faults/sample-message.ts'
 
 /** Longer than any test. */
 const HOUR_MS = 3_600_000

@@ -1,19 +1,19 @@
 import { Kafka } from 'kafkajs'
 import t from 'tap'
-import { startCluster } from '../../../../../src/index.js'
-import { ApiKey } from '../../../../../src/protocol/api-keys.js'
-import { ErrorCode } from '../../../../../src/protocol/errors.js'
-import { batchesOf, isChecksumValid } from '../../../../../src/protocol/records/index.js'
-import { assertMatch } from '../../../../support/assert-match.js'
+import { startCluster } from '../../../../../src/index.ts'
+import { ApiKey } from '../../../../../src/protocol/api-keys.ts'
+import { ErrorCode } from '../../../../../src/protocol/errors.ts'
+import { batchesOf, isChecksumValid } from '../../../../../src/protocol/records/index.ts'
+import { assertMatch } from '../../../../support/assert-match.ts'
 import {
   type Body,
   Fixture,
   metadataBody,
   produceBody,
   SILENCE_MS,
-} from '../../../../support/broker-fixture.js'
-import { RawClient, requestFrame } from '../../../../support/network/server-fixture.js'
-import { until } from '../../../../support/until.js'
+} from '../../../../support/broker-fixture.ts'
+import { RawClient, requestFrame } from '../../../../support/network/server-fixture.ts'
+import { until } from '../../../../support/until.ts'
 
 const { NONE, NOT_LEADER_OR_FOLLOWER, LEADER_NOT_AVAILABLE, REQUEST_TIMED_OUT } = ErrorCode
 

@@ -1,12 +1,12 @@
 import t from 'tap'
-import { silentLogger } from '../../../../../src/env/logger.js'
-import type { FaultSpec } from '../../../../../src/index.js'
-import { ErrorCode } from '../../../../../src/protocol/errors.js'
-import { buildBatch, CompressionType } from '../../../../../src/protocol/records/index.js'
-import { assertMatch } from '../../../../support/assert-match.js'
-import { valuesIn } from '../../../../support/broker/fetch-fixture.js'
-import { type Body, Fixture, type FixtureClient } from '../../../../support/broker-fixture.js'
-import type { Teardown } from '../../../../support/teardown.js'
+import { silentLogger } from '../../../../../src/env/logger.ts'
+import type { FaultSpec } from '../../../../../src/index.ts'
+import { ErrorCode } from '../../../../../src/protocol/errors.ts'
+import { buildBatch, CompressionType } from '../../../../../src/protocol/records/index.ts'
+import { assertMatch } from '../../../../support/assert-match.ts'
+import { valuesIn } from '../../../../support/broker/fetch-fixture.ts'
+import { type Body, Fixture, type FixtureClient } from '../../../../support/broker-fixture.ts'
+import type { Teardown } from '../../../../support/teardown.ts'
 
 const LONG_POLL_MS = 60_000
 const TOPICS = ['orders', 'payments']

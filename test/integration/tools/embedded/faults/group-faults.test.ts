@@ -1,11 +1,11 @@
 import { Kafka, logLevel } from 'kafkajs'
 import t from 'tap'
-import { startCluster } from '../../../../../src/index.js'
-import { ErrorCode } from '../../../../../src/protocol/errors.js'
-import { assertMatch } from '../../../../support/assert-match.js'
-import { type Body, Fixture } from '../../../../support/broker-fixture.js'
-import type { Teardown } from '../../../../support/teardown.js'
-import { until } from '../../../../support/until.js'
+import { startCluster } from '../../../../../src/index.ts'
+import { ErrorCode } from '../../../../../src/protocol/errors.ts'
+import { assertMatch } from '../../../../support/assert-match.ts'
+import { type Body, Fixture } from '../../../../support/broker-fixture.ts'
+import type { Teardown } from '../../../../support/teardown.ts'
+import { until } from '../../../../support/until.ts'
 
 const seed = { topics: { orders: { records: ['a', 'b', 'c'].map((value) => ({ value })) } } }
 

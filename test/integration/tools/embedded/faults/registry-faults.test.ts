@@ -1,7 +1,7 @@
 import t from 'tap'
-import { startBroker } from '../../../../../src/index.js'
-import { assertMatch } from '../../../../support/assert-match.js'
-import type { Teardown } from '../../../../support/teardown.js'
+import { startBroker } from '../../../../../src/index.ts'
+import { assertMatch } from '../../../../support/assert-match.ts'
+import type { Teardown } from '../../../../support/teardown.ts'
 
 /** Starts a broker with a schema registry, and returns a function that sends it requests. */
 async function start(t: Teardown) {

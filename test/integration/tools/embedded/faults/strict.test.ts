@@ -1,22 +1,22 @@
 import t, { type Test } from 'tap'
-import type { Clock } from '../../../../../src/env/time/clock.js'
-import { startBroker, startCluster } from '../../../../../src/index.js'
-import { ApiKey, type ApiName } from '../../../../../src/protocol/api-keys.js'
-import { errorsIn } from '../../../../../src/tools/cluster-client/response-errors.js'
-import type { EmbeddedBroker } from '../../../../../src/tools/embedded/embedded-broker.js'
-import { StrictProfile } from '../../../../../src/tools/embedded/faults/strict/strict-profile.js'
-import { containing } from '../../../../support/assert-match.js'
-import { batchOf } from '../../../../support/requests/fixtures.js'
-import type { Body } from '../../../../support/requests/session.js'
+import type { Clock } from '../../../../../src/env/time/clock.ts'
+import { startBroker, startCluster } from '../../../../../src/index.ts'
+import { ApiKey, type ApiName } from '../../../../../src/protocol/api-keys.ts'
+import { errorsIn } from '../../../../../src/tools/cluster-client/response-errors.ts'
+import type { EmbeddedBroker } from '../../../../../src/tools/embedded/embedded-broker.ts'
+import { StrictProfile } from '../../../../../src/tools/embedded/faults/strict/strict-profile.ts'
+import { containing } from '../../../../support/assert-match.ts'
+import { batchOf } from '../../../../support/requests/fixtures.ts'
+import type { Body } from '../../../../support/requests/session.ts'
 import {
   addBody,
   initBody,
   produceBody,
   producerOf,
   transactionalBatch,
-} from '../../../../support/requests/transaction-requests.js'
-import { until } from '../../../../support/until.js'
-import { WireClient } from '../../../../support/wire-client.js'
+} from '../../../../support/requests/transaction-requests.ts'
+import { until } from '../../../../support/until.ts'
+import { WireClient } from '../../../../support/wire-client.ts'
 
 const UNKNOWN = 'UNKNOWN_TOPIC_OR_PARTITION'
 const NOT_LEADER = 'NOT_LEADER_OR_FOLLOWER'

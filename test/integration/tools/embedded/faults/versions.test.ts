@@ -1,19 +1,19 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t from 'tap'
-import { ApiKey } from '../../../../../src/protocol/api-keys.js'
-import { ErrorCode } from '../../../../../src/protocol/errors.js'
+import { ApiKey } from '../../../../../src/protocol/api-keys.ts'
+import { ErrorCode } from '../../../../../src/protocol/errors.ts'
 import {
   KAFKA_RELEASES,
   releaseVersions,
-} from '../../../../../src/tools/embedded/faults/release-versions.js'
+} from '../../../../../src/tools/embedded/faults/release-versions.ts'
 import {
   type Body,
   Fixture,
   type FixtureClient,
   metadataBody,
-} from '../../../../support/broker-fixture.js'
-import { readAdvertised } from '../../../../support/requests/advertised.js'
+} from '../../../../support/broker-fixture.ts'
+import { readAdvertised } from '../../../../support/requests/advertised.ts'
 
 const SOFTWARE = { clientSoftwareName: 'test', clientSoftwareVersion: '1' }
 

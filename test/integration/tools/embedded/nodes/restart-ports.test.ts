@@ -1,6 +1,6 @@
 import t from 'tap'
-import { loadConsole } from '../../../../../src/tools/console/load-console.js'
-import { EmbeddedBroker } from '../../../../../src/tools/embedded/embedded-broker.js'
+import { loadConsole } from '../../../../../src/tools/console/load-console.ts'
+import { EmbeddedBroker } from '../../../../../src/tools/embedded/embedded-broker.ts'
 
 t.test('every listener keeps its free port across a restart', async (t) => {
   const config = {

@@ -1,7 +1,7 @@
 import { setImmediate } from 'node:timers/promises'
 import t from 'tap'
-import { silentLogger } from '../../../../../src/env/logger.js'
-import { startCluster } from '../../../../../src/index.js'
+import { silentLogger } from '../../../../../src/env/logger.ts'
+import { startCluster } from '../../../../../src/index.ts'
 
 t.test('a blocked event loop causes no failover, but a killed broker does', async (t) => {
   const messages: string[] = []

@@ -1,10 +1,10 @@
 // Records and committed offsets expire only if the user configures that.
 import t from 'tap'
-import { silentLogger } from '../../../../../src/env/logger.js'
-import { type RunningBrokers, startBroker, startCluster } from '../../../../../src/index.js'
-import { parseCommandLine } from '../../../../../src/tools/cli/program.js'
-import { OwnRecord } from '../../../../../src/tools/cli/start/own-record.js'
-import { startNodes } from '../../../../../src/tools/cli/start/start-nodes.js'
+import { silentLogger } from '../../../../../src/env/logger.ts'
+import { type RunningBrokers, startBroker, startCluster } from '../../../../../src/index.ts'
+import { parseCommandLine } from '../../../../../src/tools/cli/program.ts'
+import { OwnRecord } from '../../../../../src/tools/cli/start/own-record.ts'
+import { startNodes } from '../../../../../src/tools/cli/start/start-nodes.ts'
 
 const KEPT = { records: 1, groups: 1 }
 const EXPIRED = { records: 0, groups: 0 }

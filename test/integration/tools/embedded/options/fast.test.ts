@@ -1,10 +1,10 @@
 import t from 'tap'
-import { startBroker, startCluster } from '../../../../../src/index.js'
-import { ApiKey } from '../../../../../src/protocol/api-keys.js'
-import { ErrorCode } from '../../../../../src/protocol/errors.js'
-import { assertMatch } from '../../../../support/assert-match.js'
-import { until } from '../../../../support/until.js'
-import { WireClient } from '../../../../support/wire-client.js'
+import { startBroker, startCluster } from '../../../../../src/index.ts'
+import { ApiKey } from '../../../../../src/protocol/api-keys.ts'
+import { ErrorCode } from '../../../../../src/protocol/errors.ts'
+import { assertMatch } from '../../../../support/assert-match.ts'
+import { until } from '../../../../support/until.ts'
+import { WireClient } from '../../../../support/wire-client.ts'
 
 const HOUR_MS = 3_600_000
 const seed = { topics: { orders: null } }

@@ -1,13 +1,13 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t from 'tap'
-import { type RunningBroker, type Seed, startBroker } from '../../../../../src/index.js'
-import { runCommand } from '../../../../../src/tools/cli/run.js'
-import { DeclaredState } from '../../../../../src/tools/embedded/seed/declared-state.js'
-import { loadSeed } from '../../../../../src/tools/embedded/seed/seed-file.js'
-import { assertMatch } from '../../../../support/assert-match.js'
-import { temporaryDirectory } from '../../../../support/teardown.js'
-import { nextWorkerJob } from '../../../../support/worker-job.js'
+import { type RunningBroker, type Seed, startBroker } from '../../../../../src/index.ts'
+import { runCommand } from '../../../../../src/tools/cli/run.ts'
+import { DeclaredState } from '../../../../../src/tools/embedded/seed/declared-state.ts'
+import { loadSeed } from '../../../../../src/tools/embedded/seed/seed-file.ts'
+import { assertMatch } from '../../../../support/assert-match.ts'
+import { temporaryDirectory } from '../../../../support/teardown.ts'
+import { nextWorkerJob } from '../../../../support/worker-job.ts'
 
 const ORDER = {
   type: 'record',

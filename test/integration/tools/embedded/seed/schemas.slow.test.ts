@@ -6,10 +6,10 @@ import {
   type RunningBroker,
   type Seed,
   startBroker,
-} from '../../../../../src/index.js'
-import { checkSeed } from '../../../../../src/tools/embedded/seed/seed.js'
-import type { Teardown } from '../../../../support/teardown.js'
-import { temporaryDirectory } from '../../../../support/teardown.js'
+} from '../../../../../src/index.ts'
+import { checkSeed } from '../../../../../src/tools/embedded/seed/seed.ts'
+import type { Teardown } from '../../../../support/teardown.ts'
+import { temporaryDirectory } from '../../../../support/teardown.ts'
 
 const YAML = `
 schemas:

@@ -1,9 +1,9 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t, { type Test } from 'tap'
-import { startBroker } from '../../../../../src/index.js'
-import { assertMatch } from '../../../../support/assert-match.js'
-import { temporaryDirectory } from '../../../../support/teardown.js'
+import { startBroker } from '../../../../../src/index.ts'
+import { assertMatch } from '../../../../support/assert-match.ts'
+import { temporaryDirectory } from '../../../../support/teardown.ts'
 
 // Delay the retention check, which would delete the records with old timestamps.
 const config = { 'log.initial.task.delay.ms': '3600000' }

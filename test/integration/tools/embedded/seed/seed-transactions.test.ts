@@ -1,7 +1,7 @@
 import t from 'tap'
-import { startBroker, startCluster } from '../../../../../src/index.js'
-import { assertMatch } from '../../../../support/assert-match.js'
-import type { Body } from '../../../../support/broker-fixture.js'
+import { startBroker, startCluster } from '../../../../../src/index.ts'
+import { assertMatch } from '../../../../support/assert-match.ts'
+import type { Body } from '../../../../support/broker-fixture.ts'
 
 const records = [
   { value: 'a' },

@@ -3,16 +3,16 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import t from 'tap'
 import YAML from 'yaml'
-import { startBroker } from '../../../../../src/index.js'
-import { partitionForKey } from '../../../../../src/tools/cluster-client/partitioner.js'
-import { checkSeed } from '../../../../../src/tools/embedded/seed/seed.js'
+import { startBroker } from '../../../../../src/index.ts'
+import { partitionForKey } from '../../../../../src/tools/cluster-client/partitioner.ts'
+import { checkSeed } from '../../../../../src/tools/embedded/seed/seed.ts'
 import {
   parseSeed,
   type SeedFormat,
   seedFormatOf,
-} from '../../../../../src/tools/embedded/seed/seed-file.js'
-import { assertMatch } from '../../../../support/assert-match.js'
-import { type Teardown, temporaryDirectory } from '../../../../support/teardown.js'
+} from '../../../../../src/tools/embedded/seed/seed-file.ts'
+import { assertMatch } from '../../../../support/assert-match.ts'
+import { type Teardown, temporaryDirectory } from '../../../../support/teardown.ts'
 
 t.test('keys go to the partitions that the Java client would choose', (t) => {
   // Recorded from KafkaProducer's default partitioner.

@@ -1,9 +1,9 @@
 import t from 'tap'
-import { startBroker } from '../../../../../src/index.js'
-import { KAFKA_EXPIRATION } from '../../../../../src/tools/embedded/options/expiration.js'
-import { temporaryDirectory } from '../../../../support/teardown.js'
-import { until } from '../../../../support/until.js'
-import { warningLog } from '../../../../support/warning-log.js'
+import { startBroker } from '../../../../../src/index.ts'
+import { KAFKA_EXPIRATION } from '../../../../../src/tools/embedded/options/expiration.ts'
+import { temporaryDirectory } from '../../../../support/teardown.ts'
+import { until } from '../../../../support/until.ts'
+import { warningLog } from '../../../../support/warning-log.ts'
 
 const HOUR_MS = '3600000'
 const OLD = { key: 'k', value: 'old', timestamp: 1000 }

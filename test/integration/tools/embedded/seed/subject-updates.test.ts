@@ -1,8 +1,8 @@
 import t from 'tap'
-import { type Seed, startBroker } from '../../../../../src/index.js'
-import { assertMatch } from '../../../../support/assert-match.js'
-import { temporaryDirectory } from '../../../../support/teardown.js'
-import { warningLog } from '../../../../support/warning-log.js'
+import { type Seed, startBroker } from '../../../../../src/index.ts'
+import { assertMatch } from '../../../../support/assert-match.ts'
+import { temporaryDirectory } from '../../../../support/teardown.ts'
+import { warningLog } from '../../../../support/warning-log.ts'
 
 const subject = (type: string) => ({ versions: [{ schema: { type } }] })
 

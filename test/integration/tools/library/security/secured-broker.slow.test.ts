@@ -1,8 +1,8 @@
 import { inspect } from 'node:util'
 import { Kafka, type KafkaConfig } from 'kafkajs'
 import t, { type Test } from 'tap'
-import { type BrokerOptions, startBroker, startCluster } from '../../../../../src/index.js'
-import { ConfigResourceType } from '../../../../../src/metadata/config/resource.js'
+import { type BrokerOptions, startBroker, startCluster } from '../../../../../src/index.ts'
+import { ConfigResourceType } from '../../../../../src/metadata/config/resource.ts'
 
 const MECHANISMS = ['PLAIN', 'SCRAM-SHA-256', 'SCRAM-SHA-512'] as const
 

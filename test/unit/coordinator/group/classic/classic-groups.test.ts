@@ -1,9 +1,9 @@
 import t from 'tap'
-import { NEW_MEMBER_JOIN_TIMEOUT_MS } from '../../../../../src/coordinator/group/classic/sessions.js'
-import { ErrorCode, KafkaError } from '../../../../../src/protocol/errors.js'
-import type { GroupMetadataValue } from '../../../../../src/protocol/schema/group-records.js'
-import { assertMatch } from '../../../../support/assert-match.js'
-import { settle } from '../../tracked-request.js'
+import { NEW_MEMBER_JOIN_TIMEOUT_MS } from '../../../../../src/coordinator/group/classic/sessions.ts'
+import { ErrorCode, KafkaError } from '../../../../../src/protocol/errors.ts'
+import type { GroupMetadataValue } from '../../../../../src/protocol/schema/group-records.ts'
+import { assertMatch } from '../../../../support/assert-match.ts'
+import { settle } from '../../tracked-request.ts'
 import {
   INITIAL_DELAY_MS,
   memberOf,
@@ -11,7 +11,7 @@ import {
   SESSION_MS,
   subscription,
   TestGroups,
-} from '../group-fixture.js'
+} from '../group-fixture.ts'
 
 const {
   GROUP_MAX_SIZE_REACHED,

@@ -1,9 +1,9 @@
 import t from 'tap'
-import { MAX_PENDING_MEMBERS } from '../../../../../src/coordinator/group/classic/join.js'
-import { ErrorCode, KafkaError } from '../../../../../src/protocol/errors.js'
-import type { GroupMetadataValue } from '../../../../../src/protocol/schema/group-records.js'
-import { assertMatch } from '../../../../support/assert-match.js'
-import { settle } from '../../tracked-request.js'
+import { MAX_PENDING_MEMBERS } from '../../../../../src/coordinator/group/classic/join.ts'
+import { ErrorCode, KafkaError } from '../../../../../src/protocol/errors.ts'
+import type { GroupMetadataValue } from '../../../../../src/protocol/schema/group-records.ts'
+import { assertMatch } from '../../../../support/assert-match.ts'
+import { settle } from '../../tracked-request.ts'
 import {
   GROUP,
   INITIAL_DELAY_MS,
@@ -11,7 +11,7 @@ import {
   SESSION_MS,
   subscription,
   TestGroups,
-} from '../group-fixture.js'
+} from '../group-fixture.ts'
 
 const { FENCED_INSTANCE_ID, NONE, NOT_COORDINATOR, REBALANCE_IN_PROGRESS, UNKNOWN_MEMBER_ID } =
   ErrorCode

@@ -1,21 +1,21 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t from 'tap'
-import { rangeAssignor } from '../../../../../src/coordinator/group/consumer/range-assignor.js'
-import { uniformAssignor } from '../../../../../src/coordinator/group/consumer/uniform-assignor.js'
+import { rangeAssignor } from '../../../../../src/coordinator/group/consumer/range-assignor.ts'
+import { uniformAssignor } from '../../../../../src/coordinator/group/consumer/uniform-assignor.ts'
 import {
   type GroupSpec,
   type MemberAssignment,
   type PartitionAssignor,
   PartitionAssignorError,
-} from '../../../../../src/coordinator/group/modern/assignor.js'
-import { groupHash, topicHash } from '../../../../../src/coordinator/group/modern/topic-hashes.js'
-import { simpleAssignor } from '../../../../../src/coordinator/group/share/simple-assignor.js'
+} from '../../../../../src/coordinator/group/modern/assignor.ts'
+import { groupHash, topicHash } from '../../../../../src/coordinator/group/modern/topic-hashes.ts'
+import { simpleAssignor } from '../../../../../src/coordinator/group/share/simple-assignor.ts'
 import {
   bucketsOfGrownMap,
   inHashOrder,
   javaHashCode,
-} from '../../../../../src/protocol/java/hash.js'
+} from '../../../../../src/protocol/java/hash.ts'
 
 type Plain = Record<string, number[]>
 

@@ -1,15 +1,15 @@
-import type { ConsumerHeartbeatResponse } from '../../../../../src/coordinator/group/consumer/heartbeat.js'
-import type { GroupCoordinatorConfig } from '../../../../../src/coordinator/group/group-config.js'
+import type { ConsumerHeartbeatResponse } from '../../../../../src/coordinator/group/consumer/heartbeat.ts'
+import type { GroupCoordinatorConfig } from '../../../../../src/coordinator/group/group-config.ts'
 import type {
   GroupMetadata,
   GroupTopic,
-} from '../../../../../src/coordinator/group/group-metadata.js'
-import type { CoordinatorRecord } from '../../../../../src/coordinator/runtime/record.js'
-import { groupRecords } from '../../../../../src/protocol/record-types.js'
-import type { ConsumerGroupHeartbeatRequest } from '../../../../../src/protocol/schema/consumer-group-heartbeat.js'
-import { MemoryCoordinatorLog } from '../../runtime/memory-coordinator-log.js'
-import { settle, TrackedRequest } from '../../tracked-request.js'
-import { GROUP, TestGroups } from '../group-fixture.js'
+} from '../../../../../src/coordinator/group/group-metadata.ts'
+import type { CoordinatorRecord } from '../../../../../src/coordinator/runtime/record.ts'
+import { groupRecords } from '../../../../../src/protocol/record-types.ts'
+import type { ConsumerGroupHeartbeatRequest } from '../../../../../src/protocol/schema/consumer-group-heartbeat.ts'
+import { MemoryCoordinatorLog } from '../../runtime/memory-coordinator-log.ts'
+import { settle, TrackedRequest } from '../../tracked-request.ts'
+import { GROUP, TestGroups } from '../group-fixture.ts'
 
 export const SESSION_TIMEOUT_MS = 45_000
 export const REBALANCE_TIMEOUT_MS = 300_000
@@ -63,12 +63,19 @@ export class TestMember {
   assigned: Partitions = {}
   /** The assignment that the member reports as owned. */
   owned: Partitions = {}
+  private readonly groups: TestConsumerGroups
+  readonly memberId: string
+  private readonly defaults: Partial<ConsumerGroupHeartbeatRequest>
 
   constructor(
-    private readonly groups: TestConsumerGroups,
-    readonly memberId: string,
-    private readonly defaults: Partial<ConsumerGroupHeartbeatRequest> = {},
-  ) {}
+    groups: TestConsumerGroups,
+    memberId: string,
+    defaults: Partial<ConsumerGroupHeartbeatRequest> = {},
+  ) {
+    this.groups = groups
+    this.memberId = memberId
+    this.defaults = defaults
+  }
 
   /** Joins or rejoins with a full request. */
   join(more: Partial<ConsumerGroupHeartbeatRequest> = {}): Promise<ConsumerHeartbeatResponse> {
@@ -124,12 +131,16 @@ export class TestConsumerGroups {
   readonly groups: TestGroups
   /** The API version of the requests. */
   apiVersion = 1
+  private readonly config: Partial<GroupCoordinatorConfig>
+  readonly topics
 
   constructor(
-    private readonly config: Partial<GroupCoordinatorConfig> = {},
-    readonly topics = new TestTopics(),
+    config: Partial<GroupCoordinatorConfig> = {},
+    topics = new TestTopics(),
     log = new MemoryCoordinatorLog(),
   ) {
+    this.config = config
+    this.topics = topics
     if (topics.version === 0) topics.put('topic', 6)
     this.groups = new TestGroups(config, log, topics)
   }

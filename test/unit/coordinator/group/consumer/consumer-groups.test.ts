@@ -1,15 +1,15 @@
 import t from 'tap'
-import { ErrorCode } from '../../../../../src/protocol/errors.js'
-import type { ConsumerGroupTargetAssignmentMetadataValue } from '../../../../../src/protocol/schema/consumer-group-records.js'
-import { assertMatch } from '../../../../support/assert-match.js'
-import { CONFIG, GROUP } from '../group-fixture.js'
+import { ErrorCode } from '../../../../../src/protocol/errors.ts'
+import type { ConsumerGroupTargetAssignmentMetadataValue } from '../../../../../src/protocol/schema/consumer-group-records.ts'
+import { assertMatch } from '../../../../support/assert-match.ts'
+import { CONFIG, GROUP } from '../group-fixture.ts'
 import {
   idOf,
   nameOf,
   REBALANCE_TIMEOUT_MS,
   SESSION_TIMEOUT_MS,
   TestConsumerGroups,
-} from './consumer-fixture.js'
+} from './consumer-fixture.ts'
 
 const {
   FENCED_MEMBER_EPOCH,

@@ -1,8 +1,8 @@
 import t from 'tap'
-import { ErrorCode, KafkaError } from '../../../../../src/protocol/errors.js'
-import { assertMatch } from '../../../../support/assert-match.js'
-import { settle } from '../../tracked-request.js'
-import { SESSION_TIMEOUT_MS, TestConsumerGroups } from './consumer-fixture.js'
+import { ErrorCode, KafkaError } from '../../../../../src/protocol/errors.ts'
+import { assertMatch } from '../../../../support/assert-match.ts'
+import { settle } from '../../tracked-request.ts'
+import { SESSION_TIMEOUT_MS, TestConsumerGroups } from './consumer-fixture.ts'
 
 const { NONE, NOT_COORDINATOR } = ErrorCode
 

@@ -1,16 +1,16 @@
-import { encodeAssignment } from '../../../../../src/coordinator/group/consumer/embedded-protocol.js'
-import type { GroupCoordinatorConfig } from '../../../../../src/coordinator/group/group-config.js'
+import { encodeAssignment } from '../../../../../src/coordinator/group/consumer/embedded-protocol.ts'
+import type { GroupCoordinatorConfig } from '../../../../../src/coordinator/group/group-config.ts'
 import type {
   GroupMetadata,
   GroupTopic,
-} from '../../../../../src/coordinator/group/group-metadata.js'
-import { encodeToBuffer } from '../../../../../src/protocol/codec/index.js'
-import { decodeAssignment } from '../../../../../src/protocol/consumer-protocol.js'
-import { ErrorCode } from '../../../../../src/protocol/errors.js'
-import { ConsumerProtocolSubscription } from '../../../../../src/protocol/schema/consumer-protocol.js'
-import type { JoinGroupRequest } from '../../../../../src/protocol/schema/join-group.js'
-import { MemoryCoordinatorLog } from '../../runtime/memory-coordinator-log.js'
-import { settle } from '../../tracked-request.js'
+} from '../../../../../src/coordinator/group/group-metadata.ts'
+import { encodeToBuffer } from '../../../../../src/protocol/codec/index.ts'
+import { decodeAssignment } from '../../../../../src/protocol/consumer-protocol.ts'
+import { ErrorCode } from '../../../../../src/protocol/errors.ts'
+import { ConsumerProtocolSubscription } from '../../../../../src/protocol/schema/consumer-protocol.ts'
+import type { JoinGroupRequest } from '../../../../../src/protocol/schema/join-group.ts'
+import { MemoryCoordinatorLog } from '../../runtime/memory-coordinator-log.ts'
+import { settle } from '../../tracked-request.ts'
 import {
   GROUP,
   type Member,
@@ -18,7 +18,7 @@ import {
   REBALANCE_MS,
   subscription,
   TestGroups,
-} from '../group-fixture.js'
+} from '../group-fixture.ts'
 
 const { NONE } = ErrorCode
 

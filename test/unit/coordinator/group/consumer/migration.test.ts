@@ -1,11 +1,11 @@
 import t from 'tap'
-import { encodeToBuffer } from '../../../../../src/protocol/codec/index.js'
-import { ErrorCode, KafkaError } from '../../../../../src/protocol/errors.js'
-import { ConsumerProtocolAssignment } from '../../../../../src/protocol/schema/consumer-protocol.js'
-import type { GroupMetadataValue } from '../../../../../src/protocol/schema/group-records.js'
-import type { JoinGroupRequest } from '../../../../../src/protocol/schema/join-group.js'
-import { assertMatch } from '../../../../support/assert-match.js'
-import { settle } from '../../tracked-request.js'
+import { encodeToBuffer } from '../../../../../src/protocol/codec/index.ts'
+import { ErrorCode, KafkaError } from '../../../../../src/protocol/errors.ts'
+import { ConsumerProtocolAssignment } from '../../../../../src/protocol/schema/consumer-protocol.ts'
+import type { GroupMetadataValue } from '../../../../../src/protocol/schema/group-records.ts'
+import type { JoinGroupRequest } from '../../../../../src/protocol/schema/join-group.ts'
+import { assertMatch } from '../../../../support/assert-match.ts'
+import { settle } from '../../tracked-request.ts'
 import {
   CONFIG,
   GROUP,
@@ -14,8 +14,8 @@ import {
   REBALANCE_MS,
   SESSION_MS,
   subscription,
-} from '../group-fixture.js'
-import { assignmentOf, Migration, newMember, partitionsOf, TOPIC } from './migration-fixture.js'
+} from '../group-fixture.ts'
+import { assignmentOf, Migration, newMember, partitionsOf, TOPIC } from './migration-fixture.ts'
 
 const {
   COORDINATOR_LOAD_IN_PROGRESS,

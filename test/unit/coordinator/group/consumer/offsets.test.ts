@@ -1,15 +1,15 @@
 import t from 'tap'
-import { ErrorCode, KafkaError } from '../../../../../src/protocol/errors.js'
-import { assertMatch } from '../../../../support/assert-match.js'
-import { settle } from '../../tracked-request.js'
+import { ErrorCode, KafkaError } from '../../../../../src/protocol/errors.ts'
+import { assertMatch } from '../../../../support/assert-match.ts'
+import { settle } from '../../tracked-request.ts'
 import {
   CHECK_INTERVAL_MS,
   CONFIG,
   GROUP,
   INITIAL_DELAY_MS,
   RETENTION_MS,
-} from '../group-fixture.js'
-import { idOf, nameOf, SESSION_TIMEOUT_MS, TestConsumerGroups } from './consumer-fixture.js'
+} from '../group-fixture.ts'
+import { idOf, nameOf, SESSION_TIMEOUT_MS, TestConsumerGroups } from './consumer-fixture.ts'
 
 const {
   GROUP_ID_NOT_FOUND,

@@ -1,7 +1,7 @@
 import { test } from 'tap'
-import { PartitionEpochs } from '../../../../../src/coordinator/group/consumer/consumer-group.js'
-import { atEpoch } from '../../../../../src/coordinator/group/modern/current-assignment.js'
-import { seededRandom } from '../../../../../src/env/random.js'
+import { PartitionEpochs } from '../../../../../src/coordinator/group/consumer/consumer-group.ts'
+import { atEpoch } from '../../../../../src/coordinator/group/modern/current-assignment.ts'
+import { seededRandom } from '../../../../../src/env/random.ts'
 
 const TOPICS = ['a', 'b']
 const PARTITIONS = [0, 1, 2, 3]

@@ -1,12 +1,12 @@
 import t from 'tap'
-import { ErrorCode } from '../../../../../src/protocol/errors.js'
+import { ErrorCode } from '../../../../../src/protocol/errors.ts'
 import type {
   ConsumerGroupMetadataValue,
   ConsumerGroupRegularExpressionValue,
-} from '../../../../../src/protocol/schema/consumer-group-records.js'
-import { assertMatch } from '../../../../support/assert-match.js'
-import { CONFIG } from '../group-fixture.js'
-import { idOf, nameOf, SESSION_TIMEOUT_MS, TestConsumerGroups } from './consumer-fixture.js'
+} from '../../../../../src/protocol/schema/consumer-group-records.ts'
+import { assertMatch } from '../../../../support/assert-match.ts'
+import { CONFIG } from '../group-fixture.ts'
+import { idOf, nameOf, SESSION_TIMEOUT_MS, TestConsumerGroups } from './consumer-fixture.ts'
 
 const { FENCED_INSTANCE_ID, NONE, UNKNOWN_MEMBER_ID, UNRELEASED_INSTANCE_ID } = ErrorCode
 const REFRESH_INTERVAL_MS = 600_000

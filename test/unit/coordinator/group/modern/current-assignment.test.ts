@@ -2,14 +2,14 @@ import t, { type Test } from 'tap'
 import {
   type ConsumerGroupMember,
   newMember,
-} from '../../../../../src/coordinator/group/consumer/consumer-group-member.js'
+} from '../../../../../src/coordinator/group/consumer/consumer-group-member.ts'
 import {
   MemberState,
   type OwnedPartitions,
   type Reconciliation,
   reconcile,
-} from '../../../../../src/coordinator/group/modern/current-assignment.js'
-import { ErrorCode } from '../../../../../src/protocol/errors.js'
+} from '../../../../../src/coordinator/group/modern/current-assignment.ts'
+import { ErrorCode } from '../../../../../src/protocol/errors.ts'
 
 /** The assignment epoch by partition. */
 type Epochs = Readonly<Record<number, number>>

@@ -1,8 +1,8 @@
 import t from 'tap'
-import { groupCoordinatorConfig } from '../../../../../src/coordinator/group/group-config.js'
-import { GroupSettings } from '../../../../../src/coordinator/group/modern/group-settings.js'
-import { BrokerConfig } from '../../../../../src/metadata/config/broker-config.js'
-import { NO_METADATA } from '../group-fixture.js'
+import { groupCoordinatorConfig } from '../../../../../src/coordinator/group/group-config.ts'
+import { GroupSettings } from '../../../../../src/coordinator/group/modern/group-settings.ts'
+import { BrokerConfig } from '../../../../../src/metadata/config/broker-config.ts'
+import { NO_METADATA } from '../group-fixture.ts'
 
 const broker = (settings: Record<string, string> = {}) =>
   new BrokerConfig(

@@ -1,13 +1,13 @@
 import t from 'tap'
-import '../../../../support/needs-build.js'
+import '../../../../support/needs-build.ts'
 import {
   MAX_COMPILED,
   MAX_EXPRESSION_LENGTH,
   RegularExpressions,
-} from '../../../../../src/coordinator/group/modern/regular-expressions.js'
-import { inlineExecutor } from '../../../../../src/env/threads/executor.js'
-import { openExecutor } from '../../../../../src/node/open-executor.js'
-import { ErrorCode, KafkaError } from '../../../../../src/protocol/errors.js'
+} from '../../../../../src/coordinator/group/modern/regular-expressions.ts'
+import { inlineExecutor } from '../../../../../src/env/threads/executor.ts'
+import { openExecutor } from '../../../../../src/node/open-executor.ts'
+import { ErrorCode, KafkaError } from '../../../../../src/protocol/errors.ts'
 
 const allowAll = () => true
 const sorted = (topics: ReadonlySet<string> | undefined) => [...(topics ?? [])].sort()

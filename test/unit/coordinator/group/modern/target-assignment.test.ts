@@ -2,18 +2,18 @@ import t from 'tap'
 import {
   type PartitionAssignor,
   PartitionAssignorError,
-} from '../../../../../src/coordinator/group/modern/assignor.js'
-import type { SubscribingMember } from '../../../../../src/coordinator/group/modern/modern-member.js'
-import { SubscribingGroup } from '../../../../../src/coordinator/group/modern/subscribing-group.js'
+} from '../../../../../src/coordinator/group/modern/assignor.ts'
+import type { SubscribingMember } from '../../../../../src/coordinator/group/modern/modern-member.ts'
+import { SubscribingGroup } from '../../../../../src/coordinator/group/modern/subscribing-group.ts'
 import {
   type GroupKind,
   TargetAssignments,
-} from '../../../../../src/coordinator/group/modern/target-assignment.js'
-import { TopicHashes } from '../../../../../src/coordinator/group/modern/topic-hashes.js'
-import { silentLogger } from '../../../../../src/env/logger.js'
-import { ErrorCode, KafkaError } from '../../../../../src/protocol/errors.js'
-import { ManualClock } from '../../../../support/storage/storage-fixture.js'
-import { idOf, TestTopics } from '../consumer/consumer-fixture.js'
+} from '../../../../../src/coordinator/group/modern/target-assignment.ts'
+import { TopicHashes } from '../../../../../src/coordinator/group/modern/topic-hashes.ts'
+import { silentLogger } from '../../../../../src/env/logger.ts'
+import { ErrorCode, KafkaError } from '../../../../../src/protocol/errors.ts'
+import { ManualClock } from '../../../../support/storage/storage-fixture.ts'
+import { idOf, TestTopics } from '../consumer/consumer-fixture.ts'
 
 /** A minimal group type in which all subscribers share all partitions. */
 class SharingGroup extends SubscribingGroup {

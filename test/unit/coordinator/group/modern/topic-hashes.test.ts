@@ -1,6 +1,6 @@
 import t from 'tap'
-import type { GroupTopic } from '../../../../../src/coordinator/group/group-metadata.js'
-import { TopicHashes } from '../../../../../src/coordinator/group/modern/topic-hashes.js'
+import type { GroupTopic } from '../../../../../src/coordinator/group/group-metadata.ts'
+import { TopicHashes } from '../../../../../src/coordinator/group/modern/topic-hashes.ts'
 
 t.test("a group's hash reflects its current topics regardless of earlier calls", async (t) => {
   const topics = new Map<string, GroupTopic>()

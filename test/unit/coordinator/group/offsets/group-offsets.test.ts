@@ -1,16 +1,16 @@
 import t from 'tap'
-import { offsetCommitRecord } from '../../../../../src/coordinator/group/group-records.js'
-import { encodeCoordinatorRecords } from '../../../../../src/coordinator/runtime/record.js'
-import { ZERO_UUID } from '../../../../../src/protocol/codec/index.js'
-import { ErrorCode, KafkaError } from '../../../../../src/protocol/errors.js'
-import { groupRecords } from '../../../../../src/protocol/record-types.js'
+import { offsetCommitRecord } from '../../../../../src/coordinator/group/group-records.ts'
+import { encodeCoordinatorRecords } from '../../../../../src/coordinator/runtime/record.ts'
+import { ZERO_UUID } from '../../../../../src/protocol/codec/index.ts'
+import { ErrorCode, KafkaError } from '../../../../../src/protocol/errors.ts'
+import { groupRecords } from '../../../../../src/protocol/record-types.ts'
 import {
   buildBatch,
   buildEndTxnMarker,
   ControlRecordType,
-} from '../../../../../src/protocol/records/index.js'
-import { MemoryCoordinatorLog } from '../../runtime/memory-coordinator-log.js'
-import { settle } from '../../tracked-request.js'
+} from '../../../../../src/protocol/records/index.ts'
+import { MemoryCoordinatorLog } from '../../runtime/memory-coordinator-log.ts'
+import { settle } from '../../tracked-request.ts'
 import {
   CHECK_INTERVAL_MS,
   GROUP,
@@ -18,7 +18,7 @@ import {
   memberOf,
   RETENTION_MS,
   TestGroups,
-} from '../group-fixture.js'
+} from '../group-fixture.ts'
 
 const {
   COORDINATOR_LOAD_IN_PROGRESS,

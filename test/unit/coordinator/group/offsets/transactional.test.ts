@@ -1,6 +1,6 @@
 import t from 'tap'
-import { ZERO_UUID } from '../../../../../src/protocol/codec/index.js'
-import { ErrorCode, KafkaError } from '../../../../../src/protocol/errors.js'
+import { ZERO_UUID } from '../../../../../src/protocol/codec/index.ts'
+import { ErrorCode, KafkaError } from '../../../../../src/protocol/errors.ts'
 import {
   baseSequence,
   ControlRecordType,
@@ -10,17 +10,17 @@ import {
   producerEpoch,
   producerId,
   recordsOf,
-} from '../../../../../src/protocol/records/index.js'
-import { assertMatch } from '../../../../support/assert-match.js'
-import { settle, TrackedRequest } from '../../tracked-request.js'
+} from '../../../../../src/protocol/records/index.ts'
+import { assertMatch } from '../../../../support/assert-match.ts'
+import { settle, TrackedRequest } from '../../tracked-request.ts'
 import {
   CHECK_INTERVAL_MS,
   GROUP,
   type Member,
   RETENTION_MS,
   TestGroups,
-} from '../group-fixture.js'
-import { TestStreamsGroups } from '../streams/streams-fixture.js'
+} from '../group-fixture.ts'
+import { TestStreamsGroups } from '../streams/streams-fixture.ts'
 
 const PRODUCER = 7
 

@@ -1,14 +1,14 @@
 import t from 'tap'
-import type { GroupCoordinatorConfig } from '../../../../../src/coordinator/group/group-config.js'
-import type { ShareHeartbeatResponse } from '../../../../../src/coordinator/group/share/heartbeat.js'
-import { ErrorCode } from '../../../../../src/protocol/errors.js'
-import type { ShareGroupHeartbeatRequest } from '../../../../../src/protocol/schema/share-group-heartbeat.js'
-import { assertMatch } from '../../../../support/assert-match.js'
-import { MemoryCoordinatorLog } from '../../runtime/memory-coordinator-log.js'
-import { settle } from '../../tracked-request.js'
-import { idOf, nameOf, type Partitions, TestTopics } from '../consumer/consumer-fixture.js'
-import { CHECK_INTERVAL_MS, CONFIG, GROUP, TestGroups } from '../group-fixture.js'
-import { TestShareStates } from './test-share-states.js'
+import type { GroupCoordinatorConfig } from '../../../../../src/coordinator/group/group-config.ts'
+import type { ShareHeartbeatResponse } from '../../../../../src/coordinator/group/share/heartbeat.ts'
+import { ErrorCode } from '../../../../../src/protocol/errors.ts'
+import type { ShareGroupHeartbeatRequest } from '../../../../../src/protocol/schema/share-group-heartbeat.ts'
+import { assertMatch } from '../../../../support/assert-match.ts'
+import { MemoryCoordinatorLog } from '../../runtime/memory-coordinator-log.ts'
+import { settle } from '../../tracked-request.ts'
+import { idOf, nameOf, type Partitions, TestTopics } from '../consumer/consumer-fixture.ts'
+import { CHECK_INTERVAL_MS, CONFIG, GROUP, TestGroups } from '../group-fixture.ts'
+import { TestShareStates } from './test-share-states.ts'
 
 const {
   COORDINATOR_NOT_AVAILABLE,
@@ -27,13 +27,17 @@ const SESSION_TIMEOUT_MS = 45_000
 /** A coordinator of share groups, with one in-memory partition and manual clocks. */
 class TestShareGroups {
   readonly groups: TestGroups
+  readonly topics
+  readonly states
 
   constructor(
     config: Partial<GroupCoordinatorConfig> = {},
-    readonly topics = new TestTopics(),
+    topics = new TestTopics(),
     log = new MemoryCoordinatorLog(),
-    readonly states = new TestShareStates(),
+    states = new TestShareStates(),
   ) {
+    this.topics = topics
+    this.states = states
     if (topics.version === 0) topics.put('topic', 4)
     this.groups = new TestGroups(config, log, topics, states)
   }

@@ -1,7 +1,7 @@
 import type {
   LatestOffset,
   LatestOffsets,
-} from '../../../../../src/coordinator/group/share/offset-descriptions.js'
+} from '../../../../../src/coordinator/group/share/offset-descriptions.ts'
 import type {
   SharePartitionId,
   SharePersisted,
@@ -9,9 +9,9 @@ import type {
   ShareStateRead,
   ShareStateSummary,
   ShareStateToInitialize,
-} from '../../../../../src/coordinator/share/persister.js'
-import { ErrorCode } from '../../../../../src/protocol/errors.js'
-import type { TopicPartition } from '../../../../../src/protocol/topic-partition.js'
+} from '../../../../../src/coordinator/share/persister.ts'
+import { ErrorCode } from '../../../../../src/protocol/errors.ts'
+import type { TopicPartition } from '../../../../../src/protocol/topic-partition.ts'
 
 /** An in-memory share coordinator that can fail or delay its responses. */
 export class TestShareStates implements SharePersister, LatestOffsets {

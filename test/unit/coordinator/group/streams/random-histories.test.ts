@@ -1,15 +1,15 @@
 import t from 'tap'
-import { seededRandom } from '../../../../../src/env/random.js'
-import { ErrorCode } from '../../../../../src/protocol/errors.js'
-import { ciOrSoak } from '../../../../support/soak.js'
-import { GROUP } from '../group-fixture.js'
+import { seededRandom } from '../../../../../src/env/random.ts'
+import { ErrorCode } from '../../../../../src/protocol/errors.ts'
+import { ciOrSoak } from '../../../../support/soak.ts'
+import { GROUP } from '../group-fixture.ts'
 import {
   SESSION_TIMEOUT_MS,
   type Tasks,
   TestStreamsGroups,
   type TestStreamsMember,
   topologyOf,
-} from './streams-fixture.js'
+} from './streams-fixture.ts'
 
 const HISTORIES = ciOrSoak(6, 15)
 const EVENTS = 60
@@ -26,8 +26,10 @@ class History {
   /** The live members, by id. */
   readonly #members = new Map<string, TestStreamsMember>()
   #partitions = 2
+  private readonly randomInt: (bound: number) => number
 
-  constructor(private readonly randomInt: (bound: number) => number) {
+  constructor(randomInt: (bound: number) => number) {
+    this.randomInt = randomInt
     this.#groups = new TestStreamsGroups()
     this.#resize()
   }

@@ -1,9 +1,9 @@
 import t from 'tap'
-import { stickyTaskAssignor } from '../../../../../src/coordinator/group/streams/sticky-task-assignor.js'
-import { TaskAssignorError } from '../../../../../src/coordinator/group/streams/task-assignor.js'
-import type { GroupInput } from '../../../../support/streams-tasks/groups.js'
-import { RECORDED_GROUPS, readRecorded } from '../../../../support/streams-tasks/recorded.js'
-import { assignWithSamsa } from '../../../../support/streams-tasks/samsa.js'
+import { stickyTaskAssignor } from '../../../../../src/coordinator/group/streams/sticky-task-assignor.ts'
+import { TaskAssignorError } from '../../../../../src/coordinator/group/streams/task-assignor.ts'
+import type { GroupInput } from '../../../../support/streams-tasks/groups.ts'
+import { RECORDED_GROUPS, readRecorded } from '../../../../support/streams-tasks/recorded.ts'
+import { assignWithSamsa } from '../../../../support/streams-tasks/samsa.ts'
 
 t.test('task assignments match Apache Kafka', async (t) => {
   const recorded = readRecorded<GroupInput>(RECORDED_GROUPS)

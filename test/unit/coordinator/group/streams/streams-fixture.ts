@@ -1,13 +1,13 @@
-import type { GroupCoordinatorConfig } from '../../../../../src/coordinator/group/group-config.js'
-import type { StreamsHeartbeatResponse } from '../../../../../src/coordinator/group/streams/heartbeat.js'
-import type { StreamsTopology } from '../../../../../src/coordinator/group/streams/topology.js'
-import { groupRecords } from '../../../../../src/protocol/record-types.js'
-import type { StreamsGroupHeartbeatRequest } from '../../../../../src/protocol/schema/streams-group-heartbeat.js'
-import { ManualClock } from '../../../../support/storage/storage-fixture.js'
-import { MemoryCoordinatorLog } from '../../runtime/memory-coordinator-log.js'
-import { settle } from '../../tracked-request.js'
-import { TestTopics } from '../consumer/consumer-fixture.js'
-import { CONFIG, GROUP, TestGroups } from '../group-fixture.js'
+import type { GroupCoordinatorConfig } from '../../../../../src/coordinator/group/group-config.ts'
+import type { StreamsHeartbeatResponse } from '../../../../../src/coordinator/group/streams/heartbeat.ts'
+import type { StreamsTopology } from '../../../../../src/coordinator/group/streams/topology.ts'
+import { groupRecords } from '../../../../../src/protocol/record-types.ts'
+import type { StreamsGroupHeartbeatRequest } from '../../../../../src/protocol/schema/streams-group-heartbeat.ts'
+import { ManualClock } from '../../../../support/storage/storage-fixture.ts'
+import { MemoryCoordinatorLog } from '../../runtime/memory-coordinator-log.ts'
+import { settle } from '../../tracked-request.ts'
+import { TestTopics } from '../consumer/consumer-fixture.ts'
+import { CONFIG, GROUP, TestGroups } from '../group-fixture.ts'
 
 export const SESSION_TIMEOUT_MS = 45_000
 export const REBALANCE_TIMEOUT_MS = 300_000
@@ -48,12 +48,19 @@ export class TestStreamsMember {
   assigned: { readonly active: Tasks; readonly standby: Tasks } = { active: {}, standby: {} }
   /** The assignment that the member reports as owned. */
   owned = this.assigned
+  private readonly groups: TestStreamsGroups
+  readonly memberId: string
+  private readonly defaults: Partial<StreamsGroupHeartbeatRequest>
 
   constructor(
-    private readonly groups: TestStreamsGroups,
-    readonly memberId: string,
-    private readonly defaults: Partial<StreamsGroupHeartbeatRequest> = {},
-  ) {}
+    groups: TestStreamsGroups,
+    memberId: string,
+    defaults: Partial<StreamsGroupHeartbeatRequest> = {},
+  ) {
+    this.groups = groups
+    this.memberId = memberId
+    this.defaults = defaults
+  }
 
   /** Joins or rejoins with a full request. */
   join(more: Partial<StreamsGroupHeartbeatRequest> = {}): Promise<StreamsHeartbeatResponse> {
@@ -110,13 +117,17 @@ export class TestStreamsMember {
 /** A coordinator of streams groups, with one in-memory partition and manual clocks. */
 export class TestStreamsGroups {
   readonly groups: TestGroups
+  private readonly config: Partial<GroupCoordinatorConfig['streams']>
+  readonly topics
 
   constructor(
-    private readonly config: Partial<GroupCoordinatorConfig['streams']> = {},
-    readonly topics = new TestTopics(),
+    config: Partial<GroupCoordinatorConfig['streams']> = {},
+    topics = new TestTopics(),
     log = new MemoryCoordinatorLog(),
     elapsedMs = 0,
   ) {
+    this.config = config
+    this.topics = topics
     if (topics.version === 0) topics.put('topic', 4)
     const streams = { ...CONFIG.streams, ...config }
     this.groups = new TestGroups({ streams }, log, topics, undefined, elapsedMs)

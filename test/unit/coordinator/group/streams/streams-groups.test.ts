@@ -1,15 +1,15 @@
 import t from 'tap'
-import { StreamsStatus } from '../../../../../src/coordinator/group/streams/topology.js'
-import { ErrorCode, KafkaError } from '../../../../../src/protocol/errors.js'
-import { assertMatch } from '../../../../support/assert-match.js'
-import { settle } from '../../tracked-request.js'
-import { GROUP } from '../group-fixture.js'
+import { StreamsStatus } from '../../../../../src/coordinator/group/streams/topology.ts'
+import { ErrorCode, KafkaError } from '../../../../../src/protocol/errors.ts'
+import { assertMatch } from '../../../../support/assert-match.ts'
+import { settle } from '../../tracked-request.ts'
+import { GROUP } from '../group-fixture.ts'
 import {
   REBALANCE_TIMEOUT_MS,
   SESSION_TIMEOUT_MS,
   TestStreamsGroups,
   topologyOf,
-} from './streams-fixture.js'
+} from './streams-fixture.ts'
 
 const {
   FENCED_MEMBER_EPOCH,

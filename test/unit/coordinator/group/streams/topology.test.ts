@@ -1,9 +1,9 @@
 import t from 'tap'
-import { configureTopology } from '../../../../../src/coordinator/group/streams/configure-topology.js'
-import type { Subtopology } from '../../../../../src/coordinator/group/streams/topology.js'
-import { RECORDED_TOPOLOGIES, readRecorded } from '../../../../support/streams-tasks/recorded.js'
-import { configureWithSamsa } from '../../../../support/streams-tasks/samsa.js'
-import type { TopologyInput } from '../../../../support/streams-tasks/topologies.js'
+import { configureTopology } from '../../../../../src/coordinator/group/streams/configure-topology.ts'
+import type { Subtopology } from '../../../../../src/coordinator/group/streams/topology.ts'
+import { RECORDED_TOPOLOGIES, readRecorded } from '../../../../support/streams-tasks/recorded.ts'
+import { configureWithSamsa } from '../../../../support/streams-tasks/samsa.ts'
+import type { TopologyInput } from '../../../../support/streams-tasks/topologies.ts'
 
 t.test('configured topologies match Apache Kafka', async (t) => {
   const recorded = readRecorded<TopologyInput>(RECORDED_TOPOLOGIES)

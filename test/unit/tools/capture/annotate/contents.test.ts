@@ -2,45 +2,45 @@ import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t from 'tap'
-import { seededRandom } from '../../../../../src/env/random.js'
-import { ApiKey } from '../../../../../src/protocol/api-keys.js'
-import { apis } from '../../../../../src/protocol/apis.js'
+import { seededRandom } from '../../../../../src/env/random.ts'
+import { ApiKey } from '../../../../../src/protocol/api-keys.ts'
+import { apis } from '../../../../../src/protocol/apis.ts'
 import {
   encodeRequestFrame,
   encodeResponseFrame,
-} from '../../../../../src/protocol/codec/headers.js'
-import { encodeToBuffer } from '../../../../../src/protocol/codec/index.js'
+} from '../../../../../src/protocol/codec/headers.ts'
+import { encodeToBuffer } from '../../../../../src/protocol/codec/index.ts'
 import {
   buildBatch,
   buildEndTxnMarker,
   ControlRecordType,
   compress,
-} from '../../../../../src/protocol/records/index.js'
-import { writeMessageSet } from '../../../../../src/protocol/records/legacy/message-set.js'
+} from '../../../../../src/protocol/records/index.ts'
+import { writeMessageSet } from '../../../../../src/protocol/records/legacy/message-set.ts'
 import {
   ConsumerProtocolAssignment,
   ConsumerProtocolSubscription,
-} from '../../../../../src/protocol/schema/consumer-protocol.js'
-import { EnvelopeRequest } from '../../../../../src/protocol/schema/envelope.js'
-import { FetchResponse } from '../../../../../src/protocol/schema/fetch.js'
+} from '../../../../../src/protocol/schema/consumer-protocol.ts'
+import { EnvelopeRequest } from '../../../../../src/protocol/schema/envelope.ts'
+import { FetchResponse } from '../../../../../src/protocol/schema/fetch.ts'
 import {
   OffsetCommitKey,
   OffsetCommitValue,
-} from '../../../../../src/protocol/schema/group-records.js'
-import { HeartbeatRequest } from '../../../../../src/protocol/schema/heartbeat.js'
-import { JoinGroupRequest } from '../../../../../src/protocol/schema/join-group.js'
-import { ProduceRequest } from '../../../../../src/protocol/schema/produce.js'
-import { PushTelemetryRequest } from '../../../../../src/protocol/schema/push-telemetry.js'
-import { SyncGroupResponse } from '../../../../../src/protocol/schema/sync-group.js'
-import type { Annotation } from '../../../../../src/tools/capture/annotate/annotation.js'
-import { contextOf } from '../../../../../src/tools/capture/annotate/context.js'
-import { expandAnnotations } from '../../../../../src/tools/capture/annotate/expand.js'
+} from '../../../../../src/protocol/schema/group-records.ts'
+import { HeartbeatRequest } from '../../../../../src/protocol/schema/heartbeat.ts'
+import { JoinGroupRequest } from '../../../../../src/protocol/schema/join-group.ts'
+import { ProduceRequest } from '../../../../../src/protocol/schema/produce.ts'
+import { PushTelemetryRequest } from '../../../../../src/protocol/schema/push-telemetry.ts'
+import { SyncGroupResponse } from '../../../../../src/protocol/schema/sync-group.ts'
+import type { Annotation } from '../../../../../src/tools/capture/annotate/annotation.ts'
+import { contextOf } from '../../../../../src/tools/capture/annotate/context.ts'
+import { expandAnnotations } from '../../../../../src/tools/capture/annotate/expand.ts'
 import {
   annotateRequest,
   annotateResponse,
-} from '../../../../../src/tools/capture/annotate/frame.js'
-import { counter, gauge, metricsData } from '../../../protocol/otlp-message.js'
-import { findGap } from './reassemble.js'
+} from '../../../../../src/tools/capture/annotate/frame.ts'
+import { counter, gauge, metricsData } from '../../../protocol/otlp-message.ts'
+import { findGap } from './reassemble.ts'
 
 const header = { correlationId: 7, clientId: 'me' }
 const timestamp = Date.UTC(2026, 0, 1)

@@ -1,20 +1,20 @@
 import t from 'tap'
-import { seededRandom } from '../../../../../src/env/random.js'
-import { type Api, apis } from '../../../../../src/protocol/apis.js'
+import { seededRandom } from '../../../../../src/env/random.ts'
+import { type Api, apis } from '../../../../../src/protocol/apis.ts'
 import {
   encodeRequestFrame,
   encodeResponseFrame,
-} from '../../../../../src/protocol/codec/headers.js'
-import { type AnyMessage, encodeToBuffer } from '../../../../../src/protocol/codec/index.js'
-import type { Annotation } from '../../../../../src/tools/capture/annotate/annotation.js'
-import { contextOf } from '../../../../../src/tools/capture/annotate/context.js'
-import { expandAnnotations } from '../../../../../src/tools/capture/annotate/expand.js'
+} from '../../../../../src/protocol/codec/headers.ts'
+import { type AnyMessage, encodeToBuffer } from '../../../../../src/protocol/codec/index.ts'
+import type { Annotation } from '../../../../../src/tools/capture/annotate/annotation.ts'
+import { contextOf } from '../../../../../src/tools/capture/annotate/context.ts'
+import { expandAnnotations } from '../../../../../src/tools/capture/annotate/expand.ts'
 import {
   annotateRequest,
   annotateResponse,
-} from '../../../../../src/tools/capture/annotate/frame.js'
-import { randomMessage } from '../../../../support/protocol/random-message.js'
-import { findGap, reassemble } from './reassemble.js'
+} from '../../../../../src/tools/capture/annotate/frame.ts'
+import { randomMessage } from '../../../../support/protocol/random-message.ts'
+import { findGap, reassemble } from './reassemble.ts'
 
 const ROUNDS = 2
 const header = { correlationId: 7, clientId: 'me' }

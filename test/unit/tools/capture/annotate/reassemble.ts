@@ -1,4 +1,4 @@
-import type { Annotation } from '../../../../../src/tools/capture/annotate/annotation.js'
+import type { Annotation } from '../../../../../src/tools/capture/annotate/annotation.ts'
 
 /** Describes the first gap or overlap in the annotations, including nested ones. */
 export function findGap(annotations: readonly Annotation[], length: number): string | undefined {

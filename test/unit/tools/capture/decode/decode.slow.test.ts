@@ -1,23 +1,23 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t from 'tap'
-import { seededRandom } from '../../../../../src/env/random.js'
+import { seededRandom } from '../../../../../src/env/random.ts'
 import {
   encodeRequestFrame,
   encodeResponseFrame,
-} from '../../../../../src/protocol/codec/headers.js'
-import { type BatchInput, buildBatch } from '../../../../../src/protocol/records/index.js'
+} from '../../../../../src/protocol/codec/headers.ts'
+import { type BatchInput, buildBatch } from '../../../../../src/protocol/records/index.ts'
 import {
   HeartbeatRequest,
   HeartbeatResponse,
-} from '../../../../../src/protocol/schema/heartbeat.js'
-import { MetadataRequest, MetadataResponse } from '../../../../../src/protocol/schema/metadata.js'
-import { type DecodeOptions, decodeStream } from '../../../../../src/tools/capture/decode/decode.js'
-import { fileKind } from '../../../../../src/tools/capture/decode/files.js'
-import { parseResponseTo } from '../../../../../src/tools/capture/decode/frames.js'
-import type { Section } from '../../../../../src/tools/capture/decode/section.js'
-import type { Part } from '../../../../../src/tools/capture/explain/explain.js'
-import { assertMatch } from '../../../../support/assert-match.js'
+} from '../../../../../src/protocol/schema/heartbeat.ts'
+import { MetadataRequest, MetadataResponse } from '../../../../../src/protocol/schema/metadata.ts'
+import { type DecodeOptions, decodeStream } from '../../../../../src/tools/capture/decode/decode.ts'
+import { fileKind } from '../../../../../src/tools/capture/decode/files.ts'
+import { parseResponseTo } from '../../../../../src/tools/capture/decode/frames.ts'
+import type { Section } from '../../../../../src/tools/capture/decode/section.ts'
+import type { Part } from '../../../../../src/tools/capture/explain/explain.ts'
+import { assertMatch } from '../../../../support/assert-match.ts'
 
 const header = { correlationId: 7, clientId: 'me' }
 const heartbeat = Buffer.concat(

@@ -1,8 +1,8 @@
 import t from 'tap'
-import { computeChecksum } from '../../../../../src/protocol/records/batch.js'
-import { type DecodeOptions, decodeBytes } from '../../../../../src/tools/capture/decode/decode.js'
-import { bytesOfText } from '../../../../../src/tools/capture/decode/text-bytes.js'
-import { sectionLines } from '../../../../../src/tools/cli/commands/traffic/decode/lines.js'
+import { computeChecksum } from '../../../../../src/protocol/records/batch.ts'
+import { type DecodeOptions, decodeBytes } from '../../../../../src/tools/capture/decode/decode.ts'
+import { bytesOfText } from '../../../../../src/tools/capture/decode/text-bytes.ts'
+import { sectionLines } from '../../../../../src/tools/cli/commands/traffic/decode/lines.ts'
 import {
   batch,
   batches,
@@ -13,7 +13,7 @@ import {
   responses,
   sized,
   VERSIONS_REQUEST,
-} from '../../../../support/protocol/mistaken-frames.js'
+} from '../../../../support/protocol/mistaken-frames.ts'
 
 async function decode(bytes: Buffer, options: DecodeOptions = {}) {
   const sections = []

@@ -1,13 +1,13 @@
 // The decoder warns about exactly the batches that a broker rejects whatever its topic configs are.
 
 import t from 'tap'
-import { encodeRequestFrame } from '../../../../../src/protocol/codec/headers.js'
-import { setBaseOffset, updateChecksum } from '../../../../../src/protocol/records/batch.js'
-import { buildBatch } from '../../../../../src/protocol/records/builder.js'
-import { ProduceRequest } from '../../../../../src/protocol/schema/produce.js'
-import { decodeBytes } from '../../../../../src/tools/capture/decode/decode.js'
-import type { Section } from '../../../../../src/tools/capture/decode/section.js'
-import { assertMatch } from '../../../../support/assert-match.js'
+import { encodeRequestFrame } from '../../../../../src/protocol/codec/headers.ts'
+import { setBaseOffset, updateChecksum } from '../../../../../src/protocol/records/batch.ts'
+import { buildBatch } from '../../../../../src/protocol/records/builder.ts'
+import { ProduceRequest } from '../../../../../src/protocol/schema/produce.ts'
+import { decodeBytes } from '../../../../../src/tools/capture/decode/decode.ts'
+import type { Section } from '../../../../../src/tools/capture/decode/section.ts'
+import { assertMatch } from '../../../../support/assert-match.ts'
 
 const LAST_OFFSET_DELTA_AT = 23
 

@@ -1,14 +1,14 @@
 import t from 'tap'
-import { seededRandom } from '../../../../../src/env/random.js'
-import { ApiKey } from '../../../../../src/protocol/api-keys.js'
-import { apis } from '../../../../../src/protocol/apis.js'
-import { encodeResponseFrame } from '../../../../../src/protocol/codec/headers.js'
+import { seededRandom } from '../../../../../src/env/random.ts'
+import { ApiKey } from '../../../../../src/protocol/api-keys.ts'
+import { apis } from '../../../../../src/protocol/apis.ts'
+import { encodeResponseFrame } from '../../../../../src/protocol/codec/headers.ts'
 import {
   mayContainBrokerAddresses,
   parseRewritableResponse,
-} from '../../../../../src/tools/capture/tap/broker-addresses.js'
-import { sampleMessage } from '../../../../support/harness/faults/sample-message.js'
-import { randomMessage } from '../../../../support/protocol/random-message.js'
+} from '../../../../../src/tools/capture/tap/broker-addresses.ts'
+import { sampleMessage } from '../../../../support/harness/faults/sample-message.ts'
+import { randomMessage } from '../../../../support/protocol/random-message.ts'
 
 const apisWithAddresses = [...apis.values()].filter(({ key, request }) =>
   mayContainBrokerAddresses(key, request.versions.max),

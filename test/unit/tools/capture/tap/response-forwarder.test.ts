@@ -1,10 +1,10 @@
 import t from 'tap'
-import { ApiKey } from '../../../../../src/protocol/api-keys.js'
-import { encodeResponseFrame } from '../../../../../src/protocol/codec/headers.js'
-import { FindCoordinatorResponse } from '../../../../../src/protocol/schema/find-coordinator.js'
-import { HeartbeatResponse } from '../../../../../src/protocol/schema/heartbeat.js'
-import { ResponseForwarder } from '../../../../../src/tools/capture/tap/response-forwarder.js'
-import { requestFrame, sized } from '../../../../support/network/server-fixture.js'
+import { ApiKey } from '../../../../../src/protocol/api-keys.ts'
+import { encodeResponseFrame } from '../../../../../src/protocol/codec/headers.ts'
+import { FindCoordinatorResponse } from '../../../../../src/protocol/schema/find-coordinator.ts'
+import { HeartbeatResponse } from '../../../../../src/protocol/schema/heartbeat.ts'
+import { ResponseForwarder } from '../../../../../src/tools/capture/tap/response-forwarder.ts'
+import { requestFrame, sized } from '../../../../support/network/server-fixture.ts'
 
 const HEARTBEAT = { groupId: 'g', generationId: 1, memberId: 'm' }
 

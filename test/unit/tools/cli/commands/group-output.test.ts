@@ -1,5 +1,5 @@
 import t from 'tap'
-import { groupOutput } from '../../../../../src/tools/cli/commands/groups/groups.js'
+import { groupOutput } from '../../../../../src/tools/cli/commands/groups/groups.ts'
 
 const member = {
   clientId: 'c',

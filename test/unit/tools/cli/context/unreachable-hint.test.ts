@@ -1,5 +1,5 @@
 import t from 'tap'
-import { unreachableHint } from '../../../../../src/tools/cli/context/connections.js'
+import { unreachableHint } from '../../../../../src/tools/cli/context/connections.ts'
 
 t.test('--bootstrap is suggested only if no option has given the address', async (t) => {
   t.match(unreachableHint('localhost:9092', false), /samsa start, or .* --bootstrap/)

@@ -1,6 +1,6 @@
 import t from 'tap'
-import { readAliases } from '../../../../../src/tools/cli/discovery/bootstrap.js'
-import { directoryWith } from '../../../../support/files.js'
+import { readAliases } from '../../../../../src/tools/cli/discovery/bootstrap.ts'
+import { directoryWith } from '../../../../support/files.ts'
 
 t.test('an alias file can have a byte order mark, or be Latin-1', async (t) => {
   const text = 'köln=kafka1:9092\r\n'

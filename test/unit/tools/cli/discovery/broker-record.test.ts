@@ -1,12 +1,12 @@
 import t from 'tap'
-import { NodeDisk } from '../../../../../src/env/disk/node-disk.js'
+import { NodeDisk } from '../../../../../src/env/disk/node-disk.ts'
 import {
   BrokerRecord,
   type BrokerState,
   publishCopy,
-} from '../../../../../src/tools/cli/discovery/broker-record.js'
-import { findBrokerAt } from '../../../../../src/tools/cli/discovery/local-brokers.js'
-import { directoryWith } from '../../../../support/files.js'
+} from '../../../../../src/tools/cli/discovery/broker-record.ts'
+import { findBrokerAt } from '../../../../../src/tools/cli/discovery/local-brokers.ts'
+import { directoryWith } from '../../../../support/files.ts'
 
 const STATE = { pid: 1, addresses: 'node1:9092', startedMs: 0 }
 const CONSOLE = 'http://127.0.0.1:1/console/'

@@ -2,21 +2,21 @@
 import { realpathSync } from 'node:fs'
 import { join, relative } from 'node:path'
 import t, { type Test } from 'tap'
-import { PROJECT_MARKER_FILE, SEED_RECORD_FILE } from '../../../../../src/storage/file-names.js'
-import type { BrokerState } from '../../../../../src/tools/cli/discovery/broker-record.js'
+import { PROJECT_MARKER_FILE, SEED_RECORD_FILE } from '../../../../../src/storage/file-names.ts'
+import type { BrokerState } from '../../../../../src/tools/cli/discovery/broker-record.ts'
 import {
   listMarkedDirectories,
   readMarker,
-} from '../../../../../src/tools/cli/discovery/data-directory.js'
-import { otherOwnerOf, ownerOf } from '../../../../../src/tools/cli/discovery/ownership.js'
+} from '../../../../../src/tools/cli/discovery/data-directory.ts'
+import { otherOwnerOf, ownerOf } from '../../../../../src/tools/cli/discovery/ownership.ts'
 import {
   describeIgnoredFiles,
   findProject,
   possibleDataDirectories,
-} from '../../../../../src/tools/cli/discovery/project-discovery.js'
-import { areSiblingWorktrees } from '../../../../../src/tools/cli/discovery/worktrees.js'
-import { assertMatch } from '../../../../support/assert-match.js'
-import { directoryWith } from '../../../../support/files.js'
+} from '../../../../../src/tools/cli/discovery/project-discovery.ts'
+import { areSiblingWorktrees } from '../../../../../src/tools/cli/discovery/worktrees.ts'
+import { assertMatch } from '../../../../support/assert-match.ts'
+import { directoryWith } from '../../../../support/files.ts'
 
 const FILE = 'samsa.config.yaml'
 const marked = (data: string, file: string | null = null) => ({

@@ -1,5 +1,5 @@
 import t from 'tap'
-import { parseToolOptions } from '../../../../../src/tools/cli/kafka-tools/options.js'
+import { parseToolOptions } from '../../../../../src/tools/cli/kafka-tools/options.ts'
 
 const TABLE = {
   list: { help: '' },

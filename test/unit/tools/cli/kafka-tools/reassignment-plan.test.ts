@@ -1,5 +1,5 @@
 import t from 'tap'
-import { parsePlan, proposePlan } from '../../../../../src/tools/cli/kafka-tools/reassign/plan.js'
+import { parsePlan, proposePlan } from '../../../../../src/tools/cli/kafka-tools/reassign/plan.ts'
 
 const current = Array.from({ length: 12 }, (_, partition) => ({
   topic: 'a',

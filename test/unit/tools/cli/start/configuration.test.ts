@@ -1,9 +1,9 @@
 import t from 'tap'
-import { BrokerConfig } from '../../../../../src/metadata/config/broker-config.js'
-import type { NodeConfiguration } from '../../../../../src/node/node-properties.js'
-import { buildConfiguration } from '../../../../../src/tools/cli/start/options/configuration.js'
-import { containing } from '../../../../support/assert-match.js'
-import { parseStart } from './start-arguments.js'
+import { BrokerConfig } from '../../../../../src/metadata/config/broker-config.ts'
+import type { NodeConfiguration } from '../../../../../src/node/node-properties.ts'
+import { buildConfiguration } from '../../../../../src/tools/cli/start/options/configuration.ts'
+import { containing } from '../../../../support/assert-match.ts'
+import { parseStart } from './start-arguments.ts'
 
 /** Builds the configuration from a properties file with this content. */
 function fromFile(content: string | Buffer, ...more: string[]): NodeConfiguration {

@@ -1,5 +1,5 @@
 import t from 'tap'
-import { containerRegistryPort } from '../../../../../src/tools/cli/start/options/container.js'
+import { containerRegistryPort } from '../../../../../src/tools/cli/start/options/container.ts'
 
 t.test('environment variables enable the schema registry in a container', (t) => {
   t.equal(containerRegistryPort({}), undefined)

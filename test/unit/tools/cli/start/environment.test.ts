@@ -1,11 +1,11 @@
 import t from 'tap'
-import type { Environment } from '../../../../../src/tools/cli/parsing/environment.js'
-import { buildConfiguration } from '../../../../../src/tools/cli/start/options/configuration.js'
+import type { Environment } from '../../../../../src/tools/cli/parsing/environment.ts'
+import { buildConfiguration } from '../../../../../src/tools/cli/start/options/configuration.ts'
 import {
   containerClusterId,
   containerProperties,
-} from '../../../../../src/tools/cli/start/options/container.js'
-import { parseStart } from './start-arguments.js'
+} from '../../../../../src/tools/cli/start/options/container.ts'
+import { parseStart } from './start-arguments.ts'
 
 function propertiesFor(environment: Environment, ...args: string[]): ReadonlyMap<string, string> {
   const { disk, args: all } = parseStart('--container', '--data-dir', '/data', ...args)

@@ -1,16 +1,16 @@
 import { dirname } from 'node:path'
 import t from 'tap'
-import { BrokerConfig } from '../../../../../src/metadata/config/broker-config.js'
-import { parseProperties } from '../../../../../src/protocol/java/properties.js'
-import { serverModules } from '../../../../../src/security/sasl/server-config.js'
-import type { Environment } from '../../../../../src/tools/cli/parsing/environment.js'
-import { buildConfiguration } from '../../../../../src/tools/cli/start/options/configuration.js'
+import { BrokerConfig } from '../../../../../src/metadata/config/broker-config.ts'
+import { parseProperties } from '../../../../../src/protocol/java/properties.ts'
+import { serverModules } from '../../../../../src/security/sasl/server-config.ts'
+import type { Environment } from '../../../../../src/tools/cli/parsing/environment.ts'
+import { buildConfiguration } from '../../../../../src/tools/cli/start/options/configuration.ts'
 import {
   containerLogLevel,
   selectClusterId,
-} from '../../../../../src/tools/cli/start/options/container.js'
-import { assertMatch, containing } from '../../../../support/assert-match.js'
-import { parseStart } from './start-arguments.js'
+} from '../../../../../src/tools/cli/start/options/container.ts'
+import { assertMatch, containing } from '../../../../support/assert-match.ts'
+import { parseStart } from './start-arguments.ts'
 
 const CERTS = '/opt/bitnami/kafka/config/certs'
 const ZOOKEEPER = { KAFKA_ZOOKEEPER_CONNECT: 'zookeeper:2181' }

@@ -1,11 +1,11 @@
 import { join } from 'node:path'
 import t, { type Test } from 'tap'
-import { createRootCommand, parseCommand } from '../../../../../src/tools/cli/parsing/parser.js'
-import type { StartArguments } from '../../../../../src/tools/cli/start/options/arguments.js'
-import { resolveStartArguments } from '../../../../../src/tools/cli/start/options/resolve-arguments.js'
-import { START } from '../../../../../src/tools/cli/start/options/start-command.js'
-import { checkClusterOptions } from '../../../../../src/tools/embedded/options/check-options.js'
-import { directoryWith } from '../../../../support/files.js'
+import { createRootCommand, parseCommand } from '../../../../../src/tools/cli/parsing/parser.ts'
+import type { StartArguments } from '../../../../../src/tools/cli/start/options/arguments.ts'
+import { resolveStartArguments } from '../../../../../src/tools/cli/start/options/resolve-arguments.ts'
+import { START } from '../../../../../src/tools/cli/start/options/start-command.ts'
+import { checkClusterOptions } from '../../../../../src/tools/embedded/options/check-options.ts'
+import { directoryWith } from '../../../../support/files.ts'
 
 function resolve(t: Test, yaml: string, flags = '', environment = {}): Promise<StartArguments> {
   const path = join(directoryWith(t, { 'p.yaml': `{ ${yaml} }` }), 'p.yaml')

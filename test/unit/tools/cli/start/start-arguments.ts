@@ -1,6 +1,6 @@
-import { MemoryDisk } from '../../../../../src/env/disk/memory-disk.js'
-import type { StartArguments } from '../../../../../src/tools/cli/start/options/arguments.js'
-import { parseStartArguments } from '../../../../../src/tools/cli/start/options/resolve-arguments.js'
+import { MemoryDisk } from '../../../../../src/env/disk/memory-disk.ts'
+import type { StartArguments } from '../../../../../src/tools/cli/start/options/arguments.ts'
+import { parseStartArguments } from '../../../../../src/tools/cli/start/options/resolve-arguments.ts'
 
 const MEMORY_BYTES = 1_000_000
 

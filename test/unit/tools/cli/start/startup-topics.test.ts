@@ -1,6 +1,6 @@
 import t from 'tap'
-import { parseStartupTopics } from '../../../../../src/tools/cli/start/image/startup-topics.js'
-import { containing } from '../../../../support/assert-match.js'
+import { parseStartupTopics } from '../../../../../src/tools/cli/start/image/startup-topics.ts'
+import { containing } from '../../../../support/assert-match.ts'
 
 const parse = (KAFKA_CREATE_TOPICS: string, KAFKA_CREATE_TOPICS_SEPARATOR?: string) =>
   parseStartupTopics({ KAFKA_CREATE_TOPICS, KAFKA_CREATE_TOPICS_SEPARATOR }).map(

@@ -1,6 +1,6 @@
 import t from 'tap'
-import { checkVolumes } from '../../../../../src/tools/cli/start/image/volumes.js'
-import { assertMatch } from '../../../../support/assert-match.js'
+import { checkVolumes } from '../../../../../src/tools/cli/start/image/volumes.ts'
+import { assertMatch } from '../../../../support/assert-match.ts'
 
 const OWN = '/var/lib/samsa/data'
 

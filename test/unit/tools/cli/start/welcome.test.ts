@@ -1,7 +1,7 @@
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import t from 'tap'
-import { welcome } from '../../../../../src/tools/cli/start/welcome.js'
+import { welcome } from '../../../../../src/tools/cli/start/welcome.ts'
 
 const displayedPath = (directory: string) => {
   const started = { addresses: 'localhost:9092', directories: [directory], servesClients: true }

@@ -1,9 +1,9 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t from 'tap'
-import { runTool } from '../../../../../src/tools/cli/kafka-tools/run.js'
-import { runCommand } from '../../../../../src/tools/cli/run.js'
-import { temporaryDirectory } from '../../../../support/teardown.js'
+import { runTool } from '../../../../../src/tools/cli/kafka-tools/run.ts'
+import { runCommand } from '../../../../../src/tools/cli/run.ts'
+import { temporaryDirectory } from '../../../../support/teardown.ts'
 
 // The expected output and files are those of Apache Kafka 4.3.1's storage tool.
 

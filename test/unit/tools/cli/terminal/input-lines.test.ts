@@ -1,6 +1,6 @@
 import { Readable } from 'node:stream'
 import t from 'tap'
-import { inputLines } from '../../../../../src/tools/cli/terminal/input-lines.js'
+import { inputLines } from '../../../../../src/tools/cli/terminal/input-lines.ts'
 
 async function linesOf(chunks: Iterable<Buffer>, maxLineBytes?: number): Promise<string[]> {
   const lines: string[] = []

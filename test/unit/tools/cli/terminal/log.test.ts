@@ -1,6 +1,6 @@
 import t from 'tap'
-import { createLogger, type LogFormat } from '../../../../../src/tools/cli/terminal/log.js'
-import { containing } from '../../../../support/assert-match.js'
+import { createLogger, type LogFormat } from '../../../../../src/tools/cli/terminal/log.ts'
+import { containing } from '../../../../support/assert-match.ts'
 
 /** Returns what a warning has written by the time the call returns. */
 function logOutput(

@@ -1,5 +1,5 @@
 import t from 'tap'
-import { table } from '../../../../../src/tools/cli/terminal/table.js'
+import { table } from '../../../../../src/tools/cli/terminal/table.ts'
 
 t.test('a table can have very many rows', async (t) => {
   const rows = Array.from({ length: 300_000 }, (_, i) => [i, 'x'])

@@ -1,8 +1,8 @@
 import t from 'tap'
-import { Admin } from '../../../../../src/tools/admin/admin.js'
-import { MetadataLog } from '../../../../../src/tools/console/cluster/metadata-log.js'
-import { BrokerParts } from '../../../../../src/tools/embedded/nodes/broker-parts.js'
-import { assertMatch } from '../../../../support/assert-match.js'
+import { Admin } from '../../../../../src/tools/admin/admin.ts'
+import { MetadataLog } from '../../../../../src/tools/console/cluster/metadata-log.ts'
+import { BrokerParts } from '../../../../../src/tools/embedded/nodes/broker-parts.ts'
+import { assertMatch } from '../../../../support/assert-match.ts'
 
 t.test('describes the records of the metadata log', async (t) => {
   // A NoOpRecord at the end of the log would not be listed.

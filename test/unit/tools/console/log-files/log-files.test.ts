@@ -1,14 +1,14 @@
 import t from 'tap'
-import { MemoryDisk } from '../../../../../src/env/disk/memory-disk.js'
-import type { LogConfig } from '../../../../../src/storage/log/log-config.js'
+import { MemoryDisk } from '../../../../../src/env/disk/memory-disk.ts'
+import type { LogConfig } from '../../../../../src/storage/log/log-config.ts'
 import {
   batchDetail,
   batchPage,
   positionBefore,
-} from '../../../../../src/tools/console/log-files/batches.js'
-import { logDetail } from '../../../../../src/tools/console/log-files/log-detail.js'
-import { directoryViews, locateLog } from '../../../../../src/tools/console/log-files/log-files.js'
-import { assertMatch } from '../../../../support/assert-match.js'
+} from '../../../../../src/tools/console/log-files/batches.ts'
+import { logDetail } from '../../../../../src/tools/console/log-files/log-detail.ts'
+import { directoryViews, locateLog } from '../../../../../src/tools/console/log-files/log-files.ts'
+import { assertMatch } from '../../../../support/assert-match.ts'
 import {
   append,
   batchOf,
@@ -18,8 +18,8 @@ import {
   START_MS,
   startManager,
   TOPIC_ID,
-} from '../../../../support/storage/storage-fixture.js'
-import type { Teardown } from '../../../../support/teardown.js'
+} from '../../../../support/storage/storage-fixture.ts'
+import type { Teardown } from '../../../../support/teardown.ts'
 
 const BATCH = batchOf(['x'.repeat(1000)]).length
 

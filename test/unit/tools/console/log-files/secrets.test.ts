@@ -1,10 +1,10 @@
 import t from 'tap'
-import { Admin } from '../../../../../src/tools/admin/admin.js'
-import { batchDetail, batchPage } from '../../../../../src/tools/console/log-files/batches.js'
-import { fileSections } from '../../../../../src/tools/console/log-files/file-sections.js'
-import { logDetail } from '../../../../../src/tools/console/log-files/log-detail.js'
-import { locateLog } from '../../../../../src/tools/console/log-files/log-files.js'
-import { BrokerParts } from '../../../../../src/tools/embedded/nodes/broker-parts.js'
+import { Admin } from '../../../../../src/tools/admin/admin.ts'
+import { batchDetail, batchPage } from '../../../../../src/tools/console/log-files/batches.ts'
+import { fileSections } from '../../../../../src/tools/console/log-files/file-sections.ts'
+import { logDetail } from '../../../../../src/tools/console/log-files/log-detail.ts'
+import { locateLog } from '../../../../../src/tools/console/log-files/log-files.ts'
+import { BrokerParts } from '../../../../../src/tools/embedded/nodes/broker-parts.ts'
 
 const PASSWORD = 'geheimnis'
 

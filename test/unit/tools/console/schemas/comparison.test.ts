@@ -1,5 +1,5 @@
 import t from 'tap'
-import { changedLines } from '../../../../../src/tools/console/schemas/comparison.js'
+import { changedLines } from '../../../../../src/tools/console/schemas/comparison.ts'
 
 t.test('diffs added, removed and unchanged lines', async (t) => {
   t.strictSame(await changedLines('a\nb\nc', 'a\nx\nc\n'), [

@@ -1,6 +1,6 @@
 import t from 'tap'
-import { subjectsOverview } from '../../../../../src/tools/console/schemas/overview.js'
-import { startRegistry } from '../../../../support/schema-registry/started-registry.js'
+import { subjectsOverview } from '../../../../../src/tools/console/schemas/overview.ts'
+import { startRegistry } from '../../../../support/schema-registry/started-registry.ts'
 
 t.test('reports the effective compatibility level of each subject', async (t) => {
   const { registry } = await startRegistry(t)

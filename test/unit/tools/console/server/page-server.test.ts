@@ -1,7 +1,7 @@
 import { gzipSync } from 'node:zlib'
 import t from 'tap'
-import type { HttpHead, HttpResponse } from '../../../../../src/env/net/http.js'
-import { PageServer } from '../../../../../src/tools/console/server/page-server.js'
+import type { HttpHead, HttpResponse } from '../../../../../src/env/net/http.ts'
+import { PageServer } from '../../../../../src/tools/console/server/page-server.ts'
 
 const HTML = '<!doctype html><title>samsa</title>'
 const file = (mediaType: string, text: string) => ({ mediaType, gzip: gzipSync(text) })

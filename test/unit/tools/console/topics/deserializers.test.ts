@@ -1,6 +1,6 @@
 import t from 'tap'
-import { deserialize } from '../../../../../src/tools/console/topics/deserializers.js'
-import { deserializeStandard } from '../../../../../src/tools/console/topics/standard-deserializers.js'
+import { deserialize } from '../../../../../src/tools/console/topics/deserializers.ts'
+import { deserializeStandard } from '../../../../../src/tools/console/topics/standard-deserializers.ts'
 
 const UUID = '123e4567-e89b-12d3-a456-426614174000'
 

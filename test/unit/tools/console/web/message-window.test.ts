@@ -1,11 +1,11 @@
 import t from 'tap'
-import type { MessagePage } from '../../../../../src/tools/console/topics/message-page.js'
-import type { Position } from '../../../../../src/tools/console/topics/positions.js'
+import type { MessagePage } from '../../../../../src/tools/console/topics/message-page.ts'
+import type { Position } from '../../../../../src/tools/console/topics/positions.ts'
 import {
   type Direction,
   MessageWindow,
-} from '../../../../../src/tools/console/web/topics/message-window.js'
-import type { MessageRow } from '../../../../../src/tools/record-io/display/message-row.js'
+} from '../../../../../src/tools/console/web/topics/message-window.ts'
+import type { MessageRow } from '../../../../../src/tools/record-io/display/message-row.ts'
 
 const PAGE = 100
 

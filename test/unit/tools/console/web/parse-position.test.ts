@@ -2,8 +2,8 @@ import t from 'tap'
 import {
   parseLimit,
   parsePosition,
-} from '../../../../../src/tools/console/web/topics/parse-position.js'
-import { setTimeZone } from '../../../../support/time-zone.js'
+} from '../../../../../src/tools/console/web/topics/parse-position.ts'
+import { setTimeZone } from '../../../../support/time-zone.ts'
 
 t.test('a date without a zone is local', async (t) => {
   setTimeZone(t, 'Asia/Seoul')

@@ -1,9 +1,9 @@
 import { execFileSync } from 'node:child_process'
 import t from 'tap'
-import { SNIPPETS } from '../../../../../src/tools/console/web/topics/snippets.js'
-import { displayBytes } from '../../../../../src/tools/record-io/display/display-bytes.js'
-import { containing } from '../../../../support/assert-match.js'
-import { skipOnWindows } from '../../../../support/platform.js'
+import { SNIPPETS } from '../../../../../src/tools/console/web/topics/snippets.ts'
+import { displayBytes } from '../../../../../src/tools/record-io/display/display-bytes.ts'
+import { containing } from '../../../../support/assert-match.ts'
+import { skipOnWindows } from '../../../../support/platform.ts'
 
 const display = (bytes: string | Buffer | null) =>
   displayBytes(typeof bytes === 'string' ? Buffer.from(bytes) : bytes, 1000)

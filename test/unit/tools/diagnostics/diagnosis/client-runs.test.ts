@@ -2,23 +2,23 @@
 // uncertain. Model consumers share a client id and a partition, and record what they did.
 
 import t from 'tap'
-import { type Random, seededRandom } from '../../../../../src/env/random.js'
-import type { Clock } from '../../../../../src/env/time/clock.js'
-import { WorkBudget } from '../../../../../src/env/time/scheduler.js'
-import type { Peer, RequestContext } from '../../../../../src/network/handler.js'
-import { ApiKey } from '../../../../../src/protocol/api-keys.js'
-import { ZERO_UUID } from '../../../../../src/protocol/codec/index.js'
-import { HEADER_SIZE, LOG_OVERHEAD } from '../../../../../src/protocol/records/batch.js'
-import { clientRuns } from '../../../../../src/tools/diagnostics/diagnosis/activity/client-runs.js'
-import { partitionReads } from '../../../../../src/tools/diagnostics/diagnosis/activity/partition-reads.js'
-import { HistoryView } from '../../../../../src/tools/diagnostics/diagnosis/evidence/history-view.js'
+import { type Random, seededRandom } from '../../../../../src/env/random.ts'
+import type { Clock } from '../../../../../src/env/time/clock.ts'
+import { WorkBudget } from '../../../../../src/env/time/scheduler.ts'
+import type { Peer, RequestContext } from '../../../../../src/network/handler.ts'
+import { ApiKey } from '../../../../../src/protocol/api-keys.ts'
+import { ZERO_UUID } from '../../../../../src/protocol/codec/index.ts'
+import { HEADER_SIZE, LOG_OVERHEAD } from '../../../../../src/protocol/records/batch.ts'
+import { clientRuns } from '../../../../../src/tools/diagnostics/diagnosis/activity/client-runs.ts'
+import { partitionReads } from '../../../../../src/tools/diagnostics/diagnosis/activity/partition-reads.ts'
+import { HistoryView } from '../../../../../src/tools/diagnostics/diagnosis/evidence/history-view.ts'
 import {
   ClientHistory,
   MAX_CLOSED,
-} from '../../../../../src/tools/diagnostics/history/client-history.js'
-import { fetchBody } from '../../../../support/requests/fetch-requests.js'
-import { ASSIGNMENT, joinBody } from '../../../../support/requests/group-requests.js'
-import { ciOrSoak } from '../../../../support/soak.js'
+} from '../../../../../src/tools/diagnostics/history/client-history.ts'
+import { fetchBody } from '../../../../support/requests/fetch-requests.ts'
+import { ASSIGNMENT, joinBody } from '../../../../support/requests/group-requests.ts'
+import { ciOrSoak } from '../../../../support/soak.ts'
 
 const SEEDS = ciOrSoak(300, 20_000)
 const TOPIC = { topic: 'a', topicId: ZERO_UUID }

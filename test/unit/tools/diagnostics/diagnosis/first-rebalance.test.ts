@@ -1,6 +1,6 @@
 import t from 'tap'
-import { earlyRebalances } from '../../../../../src/tools/diagnostics/diagnosis/evidence/first-rebalance.js'
-import type { JournalEntry } from '../../../../../src/tools/diagnostics/journal-entry.js'
+import { earlyRebalances } from '../../../../../src/tools/diagnostics/diagnosis/evidence/first-rebalance.ts'
+import type { JournalEntry } from '../../../../../src/tools/diagnostics/journal-entry.ts'
 
 const entry = (api: string, memberId: string, monotonicMs: number) =>
   ({

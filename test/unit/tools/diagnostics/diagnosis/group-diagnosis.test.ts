@@ -1,14 +1,14 @@
 import t from 'tap'
-import { ApiKey, type ApiName } from '../../../../../src/protocol/api-keys.js'
-import type { Exchange } from '../../../../../src/tools/capture/exchange.js'
-import { diagnoseGroup } from '../../../../../src/tools/diagnostics/diagnosis/checks/group-diagnosis.js'
+import { ApiKey, type ApiName } from '../../../../../src/protocol/api-keys.ts'
+import type { Exchange } from '../../../../../src/tools/capture/exchange.ts'
+import { diagnoseGroup } from '../../../../../src/tools/diagnostics/diagnosis/checks/group-diagnosis.ts'
 import type {
   GroupDetail,
   ReadPartition,
-} from '../../../../../src/tools/diagnostics/diagnosis/evidence/group-detail.js'
-import { GroupTraffic } from '../../../../../src/tools/diagnostics/diagnosis/evidence/group-traffic.js'
-import type { ShareState } from '../../../../../src/tools/diagnostics/diagnosis/evidence/share-state.js'
-import { requestFrame } from '../../../../support/network/server-fixture.js'
+} from '../../../../../src/tools/diagnostics/diagnosis/evidence/group-detail.ts'
+import { GroupTraffic } from '../../../../../src/tools/diagnostics/diagnosis/evidence/group-traffic.ts'
+import type { ShareState } from '../../../../../src/tools/diagnostics/diagnosis/evidence/share-state.ts'
+import { requestFrame } from '../../../../support/network/server-fixture.ts'
 
 const NOW_MS = 100_000
 

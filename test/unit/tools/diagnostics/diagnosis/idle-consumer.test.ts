@@ -4,13 +4,13 @@ import {
   diagnoseIdleConsumer,
   type FetchPosition,
   type Reader,
-} from '../../../../../src/tools/diagnostics/diagnosis/checks/idle-consumer.js'
+} from '../../../../../src/tools/diagnostics/diagnosis/checks/idle-consumer.ts'
 import type {
   GroupDetail,
   ReadPartition,
-} from '../../../../../src/tools/diagnostics/diagnosis/evidence/group-detail.js'
-import type { PartitionState } from '../../../../../src/tools/diagnostics/diagnosis/evidence/topic-state.js'
-import { assertMatch } from '../../../../support/assert-match.js'
+} from '../../../../../src/tools/diagnostics/diagnosis/evidence/group-detail.ts'
+import type { PartitionState } from '../../../../../src/tools/diagnostics/diagnosis/evidence/topic-state.ts'
+import { assertMatch } from '../../../../support/assert-match.ts'
 
 const at = (fetchOffset: number, more: Partial<FetchPosition> = {}): FetchPosition => ({
   topic: 'orders',

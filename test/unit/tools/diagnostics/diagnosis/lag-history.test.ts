@@ -1,5 +1,5 @@
 import t from 'tap'
-import { LagHistory } from '../../../../../src/tools/diagnostics/diagnosis/evidence/lag-history.js'
+import { LagHistory } from '../../../../../src/tools/diagnostics/diagnosis/evidence/lag-history.ts'
 
 const MEMBER = {
   memberId: 'm',

@@ -1,7 +1,7 @@
 import t from 'tap'
-import type { GroupDetail } from '../../../../../src/tools/diagnostics/diagnosis/evidence/group-detail.js'
-import { awaitedMembers } from '../../../../../src/tools/diagnostics/diagnosis/report/member-notes.js'
-import type { JournalEntry } from '../../../../../src/tools/diagnostics/journal-entry.js'
+import type { GroupDetail } from '../../../../../src/tools/diagnostics/diagnosis/evidence/group-detail.ts'
+import { awaitedMembers } from '../../../../../src/tools/diagnostics/diagnosis/report/member-notes.ts'
+import type { JournalEntry } from '../../../../../src/tools/diagnostics/journal-entry.ts'
 
 const members = ['a', 'b'].map((clientId) => ({ clientId, memberId: `${clientId}-1` }))
 const group = { groupId: 'g', members } as unknown as GroupDetail

@@ -3,10 +3,10 @@ import {
   LIBRARIES,
   type Library,
   libraryOf,
-} from '../../../../../src/tools/diagnostics/diagnosis/evidence/libraries.js'
-import { commandText } from '../../../../../src/tools/diagnostics/diagnosis/rules/remedies/command.js'
-import { writeRemedy } from '../../../../../src/tools/diagnostics/diagnosis/rules/remedies/remedy.js'
-import { RULES, type RuleName } from '../../../../../src/tools/diagnostics/diagnosis/rules/rules.js'
+} from '../../../../../src/tools/diagnostics/diagnosis/evidence/libraries.ts'
+import { commandText } from '../../../../../src/tools/diagnostics/diagnosis/rules/remedies/command.ts'
+import { writeRemedy } from '../../../../../src/tools/diagnostics/diagnosis/rules/remedies/remedy.ts'
+import { RULES, type RuleName } from '../../../../../src/tools/diagnostics/diagnosis/rules/rules.ts'
 
 const remedyOf = (rule: RuleName, library?: Library): string =>
   writeRemedy(RULES[rule].remedy, { library }, [])

@@ -1,7 +1,7 @@
 import t from 'tap'
-import { checkFaultSpec } from '../../../../../src/tools/embedded/faults/check-spec.js'
-import { parseFault } from '../../../../../src/tools/embedded/faults/fault-text.js'
-import { assertMatch } from '../../../../support/assert-match.js'
+import { checkFaultSpec } from '../../../../../src/tools/embedded/faults/check-spec.ts'
+import { parseFault } from '../../../../../src/tools/embedded/faults/fault-text.ts'
+import { assertMatch } from '../../../../support/assert-match.ts'
 
 t.test('parses command-line faults', async (t) => {
   const cases: [text: string, spec: object][] = [

@@ -1,6 +1,6 @@
 import t from 'tap'
-import { BrokerConfig } from '../../../../../src/metadata/config/broker-config.js'
-import { ClusterSettings } from '../../../../../src/tools/embedded/cluster/cluster-settings.js'
+import { BrokerConfig } from '../../../../../src/metadata/config/broker-config.ts'
+import { ClusterSettings } from '../../../../../src/tools/embedded/cluster/cluster-settings.ts'
 
 t.test('no client port collides with an in-memory listener', async (t) => {
   for (let port = 9090; port < 9098; port++) {

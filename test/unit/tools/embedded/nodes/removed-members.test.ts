@@ -2,17 +2,17 @@
 
 import { setImmediate } from 'node:timers/promises'
 import t from 'tap'
-import type { Clock } from '../../../../../src/env/time/clock.js'
-import type { Exchange } from '../../../../../src/network/interceptor.js'
-import { ApiKey, type ApiName } from '../../../../../src/protocol/api-keys.js'
-import { ZERO_UUID } from '../../../../../src/protocol/codec/index.js'
-import type { GroupDescription } from '../../../../../src/tools/admin/views.js'
+import type { Clock } from '../../../../../src/env/time/clock.ts'
+import type { Exchange } from '../../../../../src/network/interceptor.ts'
+import { ApiKey, type ApiName } from '../../../../../src/protocol/api-keys.ts'
+import { ZERO_UUID } from '../../../../../src/protocol/codec/index.ts'
+import type { GroupDescription } from '../../../../../src/tools/admin/views.ts'
 import {
   ControlledFetch,
   type FetchControls,
-} from '../../../../../src/tools/embedded/faults/fetch-controls.js'
-import { RemovedMembers } from '../../../../../src/tools/embedded/nodes/removed-members.js'
-import { StandaloneWatch } from '../../../../support/standalone-watch.js'
+} from '../../../../../src/tools/embedded/faults/fetch-controls.ts'
+import { RemovedMembers } from '../../../../../src/tools/embedded/nodes/removed-members.ts'
+import { StandaloneWatch } from '../../../../support/standalone-watch.ts'
 
 const fetchAt = (fetchOffset: number) => ({
   sessionEpoch: -1,

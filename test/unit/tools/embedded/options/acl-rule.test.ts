@@ -1,5 +1,5 @@
 import t from 'tap'
-import { bindingsOf, filtersOf } from '../../../../../src/tools/embedded/options/acl-rule.js'
+import { bindingsOf, filtersOf } from '../../../../../src/tools/embedded/options/acl-rule.ts'
 
 const READ_ORDERS = {
   principal: 'User:alice',

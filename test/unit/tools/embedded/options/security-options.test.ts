@@ -1,5 +1,5 @@
 import t from 'tap'
-import { checkSecurity } from '../../../../../src/tools/embedded/options/security-options.js'
+import { checkSecurity } from '../../../../../src/tools/embedded/options/security-options.ts'
 
 t.test('validates option types at run time', async (t) => {
   const wrong: [object, string][] = [

@@ -2,8 +2,8 @@ import t from 'tap'
 import {
   type CleanupSettings,
   DEFAULT_CLEANUP,
-} from '../../../../../src/tools/embedded/seed/cleanup-defaults.js'
-import { stricterSettings } from '../../../../../src/tools/embedded/seed/cleanup-settings.js'
+} from '../../../../../src/tools/embedded/seed/cleanup-defaults.ts'
+import { stricterSettings } from '../../../../../src/tools/embedded/seed/cleanup-settings.ts'
 
 type Changes = Partial<CleanupSettings>
 

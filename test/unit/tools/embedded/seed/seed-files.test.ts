@@ -1,12 +1,12 @@
 import { join } from 'node:path'
 import t from 'tap'
-import { SchemaFiles } from '../../../../../src/tools/embedded/seed/schema-files.js'
-import { diskStorage, memoryStorage } from '../../../../../src/tools/embedded/seed/seed-storage.js'
-import { parseYaml } from '../../../../../src/tools/embedded/seed/seed-yaml.js'
-import { parseYamlInThread } from '../../../../../src/tools/embedded/seed/threaded-yaml.js'
-import { printJson } from '../../../../../src/util/json.js'
-import { containing } from '../../../../support/assert-match.js'
-import { directoryWith } from '../../../../support/files.js'
+import { SchemaFiles } from '../../../../../src/tools/embedded/seed/schema-files.ts'
+import { diskStorage, memoryStorage } from '../../../../../src/tools/embedded/seed/seed-storage.ts'
+import { parseYaml } from '../../../../../src/tools/embedded/seed/seed-yaml.ts'
+import { parseYamlInThread } from '../../../../../src/tools/embedded/seed/threaded-yaml.ts'
+import { printJson } from '../../../../../src/util/json.ts'
+import { containing } from '../../../../support/assert-match.ts'
+import { directoryWith } from '../../../../support/files.ts'
 
 /** Resolves a seed that has a subject for each of `paths`, and returns the subjects that each one references. */
 async function referencesOf(files: Record<string, string | object>, ...paths: string[]) {

@@ -1,8 +1,8 @@
 import t from 'tap'
-import { parseProperties, propertiesText } from '../../../../../src/protocol/java/properties.js'
-import { clientOptions } from '../../../../../src/tools/embedded/api/client-options.js'
-import { BrokerSecurity } from '../../../../../src/tools/embedded/nodes/security/broker-security.js'
-import type { SecurityOptions } from '../../../../../src/tools/embedded/options/security-options.js'
+import { parseProperties, propertiesText } from '../../../../../src/protocol/java/properties.ts'
+import { clientOptions } from '../../../../../src/tools/embedded/api/client-options.ts'
+import { BrokerSecurity } from '../../../../../src/tools/embedded/nodes/security/broker-security.ts'
+import type { SecurityOptions } from '../../../../../src/tools/embedded/options/security-options.ts'
 
 const PEM = /^-----BEGIN CERTIFICATE-----\n[\s\S]+\n-----END CERTIFICATE-----\n$/
 

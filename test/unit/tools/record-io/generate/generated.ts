@@ -2,8 +2,8 @@ import {
   compileGenerator,
   type GeneratorOptions,
   type GeneratorSchema,
-} from '../../../../../src/tools/record-io/generate/generator.js'
-import { valueJob } from '../../../../../src/tools/schema-registry/decoding/value-job.js'
+} from '../../../../../src/tools/record-io/generate/generator.ts'
+import { valueJob } from '../../../../../src/tools/schema-registry/decoding/value-job.ts'
 
 export const NOW_MS = Date.UTC(2026, 5, 15, 10, 30)
 

@@ -1,9 +1,9 @@
 import { Ajv2020 } from 'ajv/dist/2020.js'
 import t from 'tap'
-import { seededRandom } from '../../../../../src/env/random.js'
-import { ciOrSoak } from '../../../../support/soak.js'
-import { distinct, schemaOf, texts, values } from './generated.js'
-import { randomJsonSchema } from './random-json-schema.js'
+import { seededRandom } from '../../../../../src/env/random.ts'
+import { ciOrSoak } from '../../../../support/soak.ts'
+import { distinct, schemaOf, texts, values } from './generated.ts'
+import { randomJsonSchema } from './random-json-schema.ts'
 
 const json = (schema: unknown) => ({ schema: schemaOf('JSON', schema) })
 const required = (properties: object) =>

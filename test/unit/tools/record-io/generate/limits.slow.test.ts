@@ -2,8 +2,8 @@ import t from 'tap'
 import {
   compileGenerator,
   generatedSource,
-} from '../../../../../src/tools/record-io/generate/generator.js'
-import { avroRecord, distinct, NOW_MS, schemaOf, texts, values } from './generated.js'
+} from '../../../../../src/tools/record-io/generate/generator.ts'
+import { avroRecord, distinct, NOW_MS, schemaOf, texts, values } from './generated.ts'
 
 const json = (schema: unknown) => ({ schema: schemaOf('JSON', schema) })
 const placeholder = (text: string) => ({ template: JSON.stringify(`{{${text}}}`) })

@@ -3,10 +3,10 @@ import t from 'tap'
 import {
   parsePattern,
   patternText,
-} from '../../../../../src/tools/record-io/generate/values/patterns.js'
-import { Sequence } from '../../../../../src/tools/record-io/generate/values/sequence.js'
-import type { LengthRange } from '../../../../../src/tools/record-io/generate/values/shape.js'
-import { distinct, NOW_MS } from './generated.js'
+} from '../../../../../src/tools/record-io/generate/values/patterns.ts'
+import { Sequence } from '../../../../../src/tools/record-io/generate/values/sequence.ts'
+import type { LengthRange } from '../../../../../src/tools/record-io/generate/values/shape.ts'
+import { distinct, NOW_MS } from './generated.ts'
 
 function samples(pattern: string, length?: LengthRange): string[] {
   const term = parsePattern(pattern)

@@ -1,5 +1,5 @@
 import t from 'tap'
-import { avroRecord, distinct, NOW_MS, records, schemaOf, texts, values } from './generated.js'
+import { avroRecord, distinct, NOW_MS, records, schemaOf, texts, values } from './generated.ts'
 
 const SECONDS = `${NOW_MS / 1000}`
 const [MILLIS, MICROS, NANOS] = [3, 6, 9].map((zeros) => SECONDS + '0'.repeat(zeros))

@@ -1,4 +1,4 @@
-import type { Random } from '../../../../../src/env/random.js'
+import type { Random } from '../../../../../src/env/random.ts'
 
 type Schema = Record<string, unknown>
 

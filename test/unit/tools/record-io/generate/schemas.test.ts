@@ -1,6 +1,6 @@
 import t from 'tap'
-import { compileGenerator } from '../../../../../src/tools/record-io/generate/generator.js'
-import { avroRecord, distinct, NOW_MS, records, schemaOf, texts, values } from './generated.js'
+import { compileGenerator } from '../../../../../src/tools/record-io/generate/generator.ts'
+import { avroRecord, distinct, NOW_MS, records, schemaOf, texts, values } from './generated.ts'
 
 const annotated = (type: string | object, properties: object) => ({
   schema: avroRecord({

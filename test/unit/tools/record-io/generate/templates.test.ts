@@ -1,6 +1,6 @@
 import t from 'tap'
-import { FAKER_METHODS } from '../../../../../src/tools/record-io/generate/templates/method-list.js'
-import { avroRecord, distinct, NOW_MS, schemaOf, texts, values } from './generated.js'
+import { FAKER_METHODS } from '../../../../../src/tools/record-io/generate/templates/method-list.ts'
+import { avroRecord, distinct, NOW_MS, schemaOf, texts, values } from './generated.ts'
 
 const field = (a: unknown) => ({ template: JSON.stringify({ a }) })
 const column = async (a: unknown, count: number) =>

@@ -3,9 +3,9 @@ import t from 'tap'
 import {
   FieldShifter,
   type ShiftOptions,
-} from '../../../../../src/tools/record-io/replay/field-shifter.js'
-import { dateText } from '../../../../../src/tools/record-io/replay/time-notation.js'
-import { timestampMs } from '../../../../../src/tools/record-io/values/timestamp.js'
+} from '../../../../../src/tools/record-io/replay/field-shifter.ts'
+import { dateText } from '../../../../../src/tools/record-io/replay/time-notation.ts'
+import { timestampMs } from '../../../../../src/tools/record-io/values/timestamp.ts'
 
 process.env.TZ = 'Asia/Kolkata'
 const NOW = Date.parse('2027-03-07T15:04:05.678Z')

@@ -1,6 +1,6 @@
 import * as fc from 'fast-check'
 import t from 'tap'
-import { Pacer, whenDue } from '../../../../../src/tools/record-io/replay/pacer.js'
+import { Pacer, whenDue } from '../../../../../src/tools/record-io/replay/pacer.ts'
 
 interface Conditions {
   /** The time in ms by which every timer is late. */

@@ -2,10 +2,10 @@ import t from 'tap'
 import type {
   RecordSource,
   SourceRecord,
-} from '../../../../../src/tools/record-io/read/record-source.js'
-import type { Timing } from '../../../../../src/tools/record-io/replay/pacer.js'
-import { Replay, type ReplayOptions } from '../../../../../src/tools/record-io/replay/replay.js'
-import type { ValueEditor } from '../../../../../src/tools/record-io/replay/value-editor.js'
+} from '../../../../../src/tools/record-io/read/record-source.ts'
+import type { Timing } from '../../../../../src/tools/record-io/replay/pacer.ts'
+import { Replay, type ReplayOptions } from '../../../../../src/tools/record-io/replay/replay.ts'
+import type { ValueEditor } from '../../../../../src/tools/record-io/replay/value-editor.ts'
 
 const NOW_MS = 1_000_000
 const START_MS = 2_000_000

@@ -1,8 +1,8 @@
 import * as fc from 'fast-check'
 import t from 'tap'
-import type { SourceRecord } from '../../../../../src/tools/record-io/read/record-source.js'
-import { mergedByTime, sortedByTime } from '../../../../../src/tools/record-io/replay/time-order.js'
-import { RecordSpool } from '../../../../../src/tools/record-io/write/record-spool.js'
+import type { SourceRecord } from '../../../../../src/tools/record-io/read/record-source.ts'
+import { mergedByTime, sortedByTime } from '../../../../../src/tools/record-io/replay/time-order.ts'
+import { RecordSpool } from '../../../../../src/tools/record-io/write/record-spool.ts'
 
 const rowOf = (partition: number | undefined, timestamp: number, id: number): SourceRecord => ({
   at: String(id),

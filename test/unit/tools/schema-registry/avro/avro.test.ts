@@ -1,5 +1,5 @@
 import t from 'tap'
-import { avro } from '../../../../../src/tools/schema-registry/avro/index.js'
+import { avro } from '../../../../../src/tools/schema-registry/avro/index.ts'
 
 const schema = (...fields: object[]) => ({
   schema: JSON.stringify({ type: 'record', name: 'Person', namespace: 'shop', fields }),

@@ -1,5 +1,5 @@
 import t from 'tap'
-import { avro } from '../../../../../src/tools/schema-registry/avro/index.js'
+import { avro } from '../../../../../src/tools/schema-registry/avro/index.ts'
 
 const sourceOf = (schema: string, references: { schema: string }[] = []) => ({ schema, references })
 const record = (name: string, ...types: string[]) => {

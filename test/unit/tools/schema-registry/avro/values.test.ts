@@ -1,6 +1,6 @@
 import t from 'tap'
-import { avro } from '../../../../../src/tools/schema-registry/avro/index.js'
-import { parseJson, printJson } from '../../../../../src/util/json.js'
+import { avro } from '../../../../../src/tools/schema-registry/avro/index.ts'
+import { parseJson, printJson } from '../../../../../src/util/json.ts'
 
 const decode = (...args: Parameters<typeof avro.decode>): unknown =>
   JSON.parse(printJson(avro.decode(...args)))

@@ -2,7 +2,7 @@ import t from 'tap'
 import {
   encodedData,
   messagePath,
-} from '../../../../../src/tools/schema-registry/decoding/framing.js'
+} from '../../../../../src/tools/schema-registry/decoding/framing.ts'
 
 const bytes = (hex: string) => Buffer.from(hex.replaceAll(' ', ''), 'hex')
 const record = (value: string, headers: readonly [name: string, value: string][] = []) => ({

@@ -1,5 +1,5 @@
 import t from 'tap'
-import { json } from '../../../../../src/tools/schema-registry/json/index.js'
+import { json } from '../../../../../src/tools/schema-registry/json/index.ts'
 
 const source = (schema: string) => ({ schema, references: [] })
 const list = (length: number, make: (index: number) => string) =>

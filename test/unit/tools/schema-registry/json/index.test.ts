@@ -1,5 +1,5 @@
 import t from 'tap'
-import { json } from '../../../../../src/tools/schema-registry/json/index.js'
+import { json } from '../../../../../src/tools/schema-registry/json/index.ts'
 
 const source = (schema: unknown, references: Record<string, unknown> = {}) => ({
   schema: typeof schema === 'string' ? schema : JSON.stringify(schema),

@@ -1,7 +1,7 @@
 import t from 'tap'
-import { json } from '../../../../../src/tools/schema-registry/json/index.js'
-import { tryPairs } from '../../../../support/schema-registry/json/pairs.js'
-import { ciOrSoak } from '../../../../support/soak.js'
+import { json } from '../../../../../src/tools/schema-registry/json/index.ts'
+import { tryPairs } from '../../../../support/schema-registry/json/pairs.ts'
+import { ciOrSoak } from '../../../../support/soak.ts'
 
 const PAIRS = ciOrSoak(500, 2_000)
 

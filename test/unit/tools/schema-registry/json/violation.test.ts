@@ -1,6 +1,6 @@
 import t from 'tap'
-import { json } from '../../../../../src/tools/schema-registry/json/index.js'
-import { parseJson } from '../../../../../src/util/json.js'
+import { json } from '../../../../../src/tools/schema-registry/json/index.ts'
+import { parseJson } from '../../../../../src/util/json.ts'
 
 for (const keyword of ['oneOf', 'anyOf']) {
   t.test(`a failed ${keyword} reports its closest branch`, async (t) => {

@@ -1,5 +1,5 @@
 import t from 'tap'
-import { protobuf } from '../../../../../src/tools/schema-registry/protobuf/index.js'
+import { protobuf } from '../../../../../src/tools/schema-registry/protobuf/index.ts'
 
 /** Schema changes with their expected backward and forward incompatibilities. */
 const RULES: readonly [

@@ -1,6 +1,6 @@
 import t from 'tap'
-import { protobuf } from '../../../../../src/tools/schema-registry/protobuf/index.js'
-import { parseJson, printJson } from '../../../../../src/util/json.js'
+import { protobuf } from '../../../../../src/tools/schema-registry/protobuf/index.ts'
+import { parseJson, printJson } from '../../../../../src/util/json.ts'
 
 const decodeWith = (...args: Parameters<typeof protobuf.decode>): unknown =>
   JSON.parse(printJson(protobuf.decode(...args)))

@@ -4,8 +4,8 @@ import {
   FieldDescriptorProto_Type as Type,
 } from '@bufbuild/protobuf/wkt'
 import t from 'tap'
-import { protobuf } from '../../../../../src/tools/schema-registry/protobuf/index.js'
-import { printJson } from '../../../../../src/util/json.js'
+import { protobuf } from '../../../../../src/tools/schema-registry/protobuf/index.ts'
+import { printJson } from '../../../../../src/util/json.ts'
 
 const DEPTH = 10_000
 const MANY = 50_000

@@ -1,7 +1,7 @@
 import t from 'tap'
-import { EXCEPTIONS } from '../../../../support/schema-registry/protobuf/data-loss-checker.js'
-import { tryForms, tryPairs } from '../../../../support/schema-registry/protobuf/pairs.js'
-import { ciOrSoak } from '../../../../support/soak.js'
+import { EXCEPTIONS } from '../../../../support/schema-registry/protobuf/data-loss-checker.ts'
+import { tryForms, tryPairs } from '../../../../support/schema-registry/protobuf/pairs.ts'
+import { ciOrSoak } from '../../../../support/soak.ts'
 
 t.test("compatible schemas read each other's data, except for documented cases", async (t) => {
   const { wrong, exceptions } = tryPairs(2_000)

@@ -1,5 +1,5 @@
 import t from 'tap'
-import { tryForms, tryPairs } from '../../../../support/schema-registry/protobuf/pairs.js'
+import { tryForms, tryPairs } from '../../../../support/schema-registry/protobuf/pairs.ts'
 
 // many-pairs.test.ts runs the same checks with more seeds.
 

@@ -1,6 +1,6 @@
 import t from 'tap'
-import { protobuf } from '../../../../../src/tools/schema-registry/protobuf/index.js'
-import { accepted, refused } from '../../../../support/schema-registry/protobuf/texts.js'
+import { protobuf } from '../../../../../src/tools/schema-registry/protobuf/index.ts'
+import { accepted, refused } from '../../../../support/schema-registry/protobuf/texts.ts'
 
 t.test('schemas that protoc accepts are accepted, and printing is idempotent', async (t) => {
   for (const schema of accepted) {

@@ -1,21 +1,21 @@
 // Finds the reasons for which a start would fail, before a broker is stopped or its data is moved.
 
-import { namedPathType } from '../../../../../env/disk/host-files.js'
-import { writeDenial } from '../../../../../env/disk/mounts.js'
-import { NodeDisk } from '../../../../../env/disk/node-disk.js'
-import { BrokerConfig } from '../../../../../metadata/config/broker-config.js'
-import { parseLogDirectoryName } from '../../../../../storage/file-names.js'
-import { withAdvice } from '../../../../../util/error-message.js'
-import { shellQuote } from '../../../../../util/shell-quote.js'
-import type { BrokerRecord } from '../../../discovery/broker-record.js'
-import { NODE_DIRECTORY } from '../../../discovery/data-directory.js'
-import type { Environment } from '../../../parsing/environment.js'
-import { isSecured, type StartArguments } from '../../../start/options/arguments.js'
-import { buildConfiguration } from '../../../start/options/configuration.js'
-import { resolveDefaultStart } from '../../../start/options/resolve-arguments.js'
-import { dataDirectoryOf, requireOnlyData, requireSameNodes } from '../../../start/project-data.js'
-import { requireNoUnknownBroker } from '../unknown-broker.js'
-import { requireFreePorts } from './ports.js'
+import { namedPathType } from '../../../../../env/disk/host-files.ts'
+import { writeDenial } from '../../../../../env/disk/mounts.ts'
+import { NodeDisk } from '../../../../../env/disk/node-disk.ts'
+import { BrokerConfig } from '../../../../../metadata/config/broker-config.ts'
+import { parseLogDirectoryName } from '../../../../../storage/file-names.ts'
+import { withAdvice } from '../../../../../util/error-message.ts'
+import { shellQuote } from '../../../../../util/shell-quote.ts'
+import type { BrokerRecord } from '../../../discovery/broker-record.ts'
+import { NODE_DIRECTORY } from '../../../discovery/data-directory.ts'
+import type { Environment } from '../../../parsing/environment.ts'
+import { isSecured, type StartArguments } from '../../../start/options/arguments.ts'
+import { buildConfiguration } from '../../../start/options/configuration.ts'
+import { resolveDefaultStart } from '../../../start/options/resolve-arguments.ts'
+import { dataDirectoryOf, requireOnlyData, requireSameNodes } from '../../../start/project-data.ts'
+import { requireNoUnknownBroker } from '../unknown-broker.ts'
+import { requireFreePorts } from './ports.ts'
 
 export const CONFIRM_FLAG = 'accept-data-loss'
 
@@ -46,7 +46,7 @@ export async function checkStart(request: UpRequest): Promise<CheckedStart> {
   }
   await requireFreePorts(args, brokerConfigOf(args, environment), running, environment)
   if (running !== undefined || isFresh) {
-    const { startTrial } = await import('../../../start/trial-start.js')
+    const { startTrial } = await import('../../../start/trial-start.ts')
     await (await startTrial(args)).close()
   }
   return start

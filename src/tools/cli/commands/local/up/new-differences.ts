@@ -1,9 +1,9 @@
-import { DiskError } from '../../../../../env/disk/disk.js'
-import { jsonDigest } from '../../../../embedded/seed/digests.js'
-import type { SeedDifference } from '../../../../embedded/seed/seed-comparison.js'
-import { type BrokerState, dataDirectoriesOf } from '../../../discovery/broker-record.js'
-import { readMarker, writeMarker } from '../../../discovery/data-directory.js'
-import { describeDifferences } from '../../../discovery/seed-differences.js'
+import { DiskError } from '../../../../../env/disk/disk.ts'
+import { jsonDigest } from '../../../../embedded/seed/digests.ts'
+import type { SeedDifference } from '../../../../embedded/seed/seed-comparison.ts'
+import { type BrokerState, dataDirectoriesOf } from '../../../discovery/broker-record.ts'
+import { readMarker, writeMarker } from '../../../discovery/data-directory.ts'
+import { describeDifferences } from '../../../discovery/seed-differences.ts'
 
 /** Maximum number of former differences that the marker retains, because they return with their branch. */
 const MAX_FORMER = 1000

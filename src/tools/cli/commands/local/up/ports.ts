@@ -1,17 +1,17 @@
 // Checks the fixed ports of a project, and suggests free ones for its override file.
 
-import { MAX_PORT } from '../../../../../env/net/address-text.js'
-import { NetworkError } from '../../../../../env/net/network.js'
-import { systemNetwork } from '../../../../../env/net/node-network.js'
-import { type BrokerConfig, WILDCARDS } from '../../../../../metadata/config/broker-config.js'
-import { withAdvice } from '../../../../../util/error-message.js'
-import { overridePathOf } from '../../../../embedded/project/override-path.js'
-import type { BrokerRecord } from '../../../discovery/broker-record.js'
-import { DEFAULT_PORT } from '../../../discovery/default-address.js'
-import { runningBrokers } from '../../../discovery/local-brokers.js'
-import type { Environment } from '../../../parsing/environment.js'
-import { describeOtherOwner } from '../../../start/conflicts.js'
-import type { StartArguments } from '../../../start/options/arguments.js'
+import { MAX_PORT } from '../../../../../env/net/address-text.ts'
+import { NetworkError } from '../../../../../env/net/network.ts'
+import { systemNetwork } from '../../../../../env/net/node-network.ts'
+import { type BrokerConfig, WILDCARDS } from '../../../../../metadata/config/broker-config.ts'
+import { withAdvice } from '../../../../../util/error-message.ts'
+import { overridePathOf } from '../../../../embedded/project/override-path.ts'
+import type { BrokerRecord } from '../../../discovery/broker-record.ts'
+import { DEFAULT_PORT } from '../../../discovery/default-address.ts'
+import { runningBrokers } from '../../../discovery/local-brokers.ts'
+import type { Environment } from '../../../parsing/environment.ts'
+import { describeOtherOwner } from '../../../start/conflicts.ts'
+import type { StartArguments } from '../../../start/options/arguments.ts'
 
 const PROBED_HOSTS: readonly (string | null)[] = [null, 'localhost', '127.0.0.1', ...WILDCARDS]
 /** The distance between the ports of two checkouts. */

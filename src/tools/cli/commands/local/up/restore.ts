@@ -1,10 +1,10 @@
-import { writePrivateFile } from '../../../../../env/disk/host-files.js'
-import { withTemporaryDirectory } from '../../../../../env/disk/temporary-directory.js'
-import { type BrokerState, localAddressOf } from '../../../discovery/broker-record.js'
-import { changedFiles } from '../../../discovery/project-changes.js'
-import type { Environment } from '../../../parsing/environment.js'
-import { launch } from '../../../start/launch.js'
-import { RESTORE_VARIABLE } from '../../../start/options/resolve-arguments.js'
+import { writePrivateFile } from '../../../../../env/disk/host-files.ts'
+import { withTemporaryDirectory } from '../../../../../env/disk/temporary-directory.ts'
+import { type BrokerState, localAddressOf } from '../../../discovery/broker-record.ts'
+import { changedFiles } from '../../../discovery/project-changes.ts'
+import type { Environment } from '../../../parsing/environment.ts'
+import { launch } from '../../../start/launch.ts'
+import { RESTORE_VARIABLE } from '../../../start/options/resolve-arguments.ts'
 
 /**
  * Starts a broker again that a failed restart has stopped. The working directory must be the project's.

@@ -1,36 +1,36 @@
 import { resolve } from 'node:path'
-import { absolutePath, currentDirectory } from '../../../../../env/disk/absolute-path.js'
-import { namedPathType } from '../../../../../env/disk/host-files.js'
-import { onStopSignal } from '../../../../../env/process/signals.js'
-import { pause, systemClock } from '../../../../../env/time/clock.js'
-import { listed } from '../../../../../util/format.js'
-import { profileIn } from '../../../../embedded/options/profiles.js'
-import { overridePathOf } from '../../../../embedded/project/override-path.js'
-import type { CommandContext, CommandOutput } from '../../../context/command.js'
+import { absolutePath, currentDirectory } from '../../../../../env/disk/absolute-path.ts'
+import { namedPathType } from '../../../../../env/disk/host-files.ts'
+import { onStopSignal } from '../../../../../env/process/signals.ts'
+import { pause, systemClock } from '../../../../../env/time/clock.ts'
+import { listed } from '../../../../../util/format.ts'
+import { profileIn } from '../../../../embedded/options/profiles.ts'
+import { overridePathOf } from '../../../../embedded/project/override-path.ts'
+import type { CommandContext, CommandOutput } from '../../../context/command.ts'
 import {
   type BrokerState,
   dataDirectoriesOf,
   localAddressOf,
   REFRESH_MS,
-} from '../../../discovery/broker-record.js'
-import { readMarker, writeMarker } from '../../../discovery/data-directory.js'
-import { findProjectBroker } from '../../../discovery/local-brokers.js'
+} from '../../../discovery/broker-record.ts'
+import { readMarker, writeMarker } from '../../../discovery/data-directory.ts'
+import { findProjectBroker } from '../../../discovery/local-brokers.ts'
 import {
   changedFiles,
   describeExposure,
   describeHeldTopics,
   otherReleaseOf,
   restartObstacle,
-} from '../../../discovery/project-changes.js'
-import type { LocalProject } from '../../../discovery/project-discovery.js'
-import type { Environment } from '../../../parsing/environment.js'
-import type { Flag } from '../../../parsing/options.js'
-import { launch, startedOf } from '../../../start/launch.js'
-import { putBack, setAside } from '../../../start/project-data.js'
-import { displayPath, welcome } from '../../../start/welcome.js'
-import { type CheckedStart, CONFIRM_FLAG, checkStart, type UpRequest } from './checks.js'
-import { describeNewDifferences } from './new-differences.js'
-import { restoreBroker } from './restore.js'
+} from '../../../discovery/project-changes.ts'
+import type { LocalProject } from '../../../discovery/project-discovery.ts'
+import type { Environment } from '../../../parsing/environment.ts'
+import type { Flag } from '../../../parsing/options.ts'
+import { launch, startedOf } from '../../../start/launch.ts'
+import { putBack, setAside } from '../../../start/project-data.ts'
+import { displayPath, welcome } from '../../../start/welcome.ts'
+import { type CheckedStart, CONFIRM_FLAG, checkStart, type UpRequest } from './checks.ts'
+import { describeNewDifferences } from './new-differences.ts'
+import { restoreBroker } from './restore.ts'
 
 /** Maximum time in ms to wait until a running broker has compared changed data with its seed. */
 const STALE_WAIT_MS = 1.25 * REFRESH_MS

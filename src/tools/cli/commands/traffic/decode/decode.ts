@@ -1,29 +1,29 @@
 import { join } from 'node:path'
-import { fileChunks } from '../../../../../env/disk/host-files.js'
-import { NodeDisk } from '../../../../../env/disk/node-disk.js'
+import { fileChunks } from '../../../../../env/disk/host-files.ts'
+import { NodeDisk } from '../../../../../env/disk/node-disk.ts'
 import {
   type DecodeOptions,
   decodeBytes,
   decodeStream,
   STRUCTURES,
   type Structure,
-} from '../../../../capture/decode/decode.js'
-import { fileKind } from '../../../../capture/decode/files.js'
-import { parseResponseTo } from '../../../../capture/decode/frames.js'
-import type { Section } from '../../../../capture/decode/section.js'
-import { bytesOfText } from '../../../../capture/decode/text-bytes.js'
-import { TextBytesError } from '../../../../capture/decode/text-bytes-error.js'
-import { exchangeMatcher, FilterError } from '../../../../capture/filter.js'
-import { UsageError } from '../../../parsing/usage.js'
+} from '../../../../capture/decode/decode.ts'
+import { fileKind } from '../../../../capture/decode/files.ts'
+import { parseResponseTo } from '../../../../capture/decode/frames.ts'
+import type { Section } from '../../../../capture/decode/section.ts'
+import { bytesOfText } from '../../../../capture/decode/text-bytes.ts'
+import { TextBytesError } from '../../../../capture/decode/text-bytes-error.ts'
+import { exchangeMatcher, FilterError } from '../../../../capture/filter.ts'
+import { UsageError } from '../../../parsing/usage.ts'
 import {
   flushStdout,
   inputBytes,
   isStdinTerminal,
   printStderr,
-} from '../../../terminal/terminal.js'
-import { exportLog } from './export-log.js'
-import { sectionLines } from './lines.js'
-import type { DecodeCall } from './options.js'
+} from '../../../terminal/terminal.ts'
+import { exportLog } from './export-log.ts'
+import { sectionLines } from './lines.ts'
+import type { DecodeCall } from './options.ts'
 
 const STANDARD_INPUT = '-'
 /** Limits per batch or frame. A large batch has a million annotations. */

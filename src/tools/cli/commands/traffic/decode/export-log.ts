@@ -1,6 +1,6 @@
 import { basename, join, resolve } from 'node:path'
-import { fileChunks } from '../../../../../env/disk/host-files.js'
-import { NodeDisk } from '../../../../../env/disk/node-disk.js'
+import { fileChunks } from '../../../../../env/disk/host-files.ts'
+import { NodeDisk } from '../../../../../env/disk/node-disk.ts'
 import {
   batchSize,
   ControlRecordType,
@@ -13,12 +13,12 @@ import {
   producerId,
   recordsCount,
   recordsOf,
-} from '../../../../../protocol/records/index.js'
-import { LOG_SUFFIX, offsetOfFile } from '../../../../../storage/file-names.js'
-import { ChunkReader } from '../../../../capture/decode/chunk-reader.js'
-import { exportedLine } from '../../../../record-io/display/export-lines.js'
-import { UsageError } from '../../../parsing/usage.js'
-import { escapeJson, flushStdout, printWarning } from '../../../terminal/terminal.js'
+} from '../../../../../protocol/records/index.ts'
+import { LOG_SUFFIX, offsetOfFile } from '../../../../../storage/file-names.ts'
+import { ChunkReader } from '../../../../capture/decode/chunk-reader.ts'
+import { exportedLine } from '../../../../record-io/display/export-lines.ts'
+import { UsageError } from '../../../parsing/usage.ts'
+import { escapeJson, flushStdout, printWarning } from '../../../terminal/terminal.ts'
 
 const LOG_DIRECTORY_NAME = /-(\d+)(\.[^.]+-(stray|future|delete))?$/
 const MAX_BATCH_BYTES = 256 * 1024 * 1024

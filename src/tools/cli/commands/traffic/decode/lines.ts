@@ -1,8 +1,8 @@
-import { HIDDEN } from '../../../../../metadata/config/parse.js'
-import type { Section } from '../../../../capture/decode/section.js'
-import type { Part } from '../../../../capture/explain/explain.js'
-import { escapeControls } from '../../../terminal/terminal.js'
-import { padEnd, textWidth } from '../../../terminal/text-width.js'
+import { HIDDEN } from '../../../../../metadata/config/parse.ts'
+import type { Section } from '../../../../capture/decode/section.ts'
+import type { Part } from '../../../../capture/explain/explain.ts'
+import { escapeControls } from '../../../terminal/terminal.ts'
+import { padEnd, textWidth } from '../../../terminal/text-width.ts'
 
 /** Number of leading bytes to show for long values. */
 const MAX_BYTES = 8

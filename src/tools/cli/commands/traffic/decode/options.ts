@@ -1,5 +1,5 @@
-import type { CommandContext } from '../../../context/command.js'
-import type { Options } from '../../../parsing/options.js'
+import type { CommandContext } from '../../../context/command.ts'
+import type { Options } from '../../../parsing/options.ts'
 
 export const decodeOptions = {
   'response-to': {

@@ -9,11 +9,11 @@ import {
   nextOffset,
   producerId,
   recordsOf,
-} from '../../../../../protocol/records/index.js'
-import { groupBy } from '../../../../../util/group-by.js'
-import type { Delivery, Write } from '../../evidence/journal-events.js'
-import type { ClientWarning } from './client-warning.js'
-import { type Events, endOf, evidenceOf, isAppended } from './evidence.js'
+} from '../../../../../protocol/records/index.ts'
+import { groupBy } from '../../../../../util/group-by.ts'
+import type { Delivery, Write } from '../../evidence/journal-events.ts'
+import type { ClientWarning } from './client-warning.ts'
+import { type Events, endOf, evidenceOf, isAppended } from './evidence.ts'
 
 /** Finds a consumer that received records of an aborted transaction. */
 export function* abortedReads(events: Events): Iterable<ClientWarning> {

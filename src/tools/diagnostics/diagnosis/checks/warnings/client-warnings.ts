@@ -1,17 +1,17 @@
 // Detects harm in the journal. A setting or a pattern that a correct client can have is not reported.
 
-import type { JournalEntry } from '../../../journal-entry.js'
+import type { JournalEntry } from '../../../journal-entry.ts'
 import {
   fetchedTopicNames,
   journalEvents,
   type TopicNameLookup,
-} from '../../evidence/journal-events.js'
-import { abortedReads } from './aborted-reads.js'
-import type { ClientWarning } from './client-warning.js'
-import { type EvidenceLookup, loopWarnings } from './consumer-loops.js'
-import type { Events } from './evidence.js'
-import { retriesWithoutIdempotence } from './retries.js'
-import { commitsDuringTransactions, repeatedResults } from './transaction-offsets.js'
+} from '../../evidence/journal-events.ts'
+import { abortedReads } from './aborted-reads.ts'
+import type { ClientWarning } from './client-warning.ts'
+import { type EvidenceLookup, loopWarnings } from './consumer-loops.ts'
+import type { Events } from './evidence.ts'
+import { retriesWithoutIdempotence } from './retries.ts'
+import { commitsDuringTransactions, repeatedResults } from './transaction-offsets.ts'
 
 const MAX_WARNINGS_PER_DETECTOR = 20
 

@@ -1,12 +1,12 @@
-import { partitionName } from '../../../../../protocol/topic-partition.js'
-import { groupBy } from '../../../../../util/group-by.js'
-import { assignedPartitions, type Evidence } from '../../evidence/evidence.js'
-import { HistoryView } from '../../evidence/history-view.js'
-import type { TopicNameLookup } from '../../evidence/journal-events.js'
-import { streamsMembers } from '../../evidence/streams-partitions.js'
-import { currentPartitions, describeLoop, findLoops, type OwnedPartition } from '../loops.js'
-import type { ClientWarning } from './client-warning.js'
-import { type Events, evidenceOf } from './evidence.js'
+import { partitionName } from '../../../../../protocol/topic-partition.ts'
+import { groupBy } from '../../../../../util/group-by.ts'
+import { assignedPartitions, type Evidence } from '../../evidence/evidence.ts'
+import { HistoryView } from '../../evidence/history-view.ts'
+import type { TopicNameLookup } from '../../evidence/journal-events.ts'
+import { streamsMembers } from '../../evidence/streams-partitions.ts'
+import { currentPartitions, describeLoop, findLoops, type OwnedPartition } from '../loops.ts'
+import type { ClientWarning } from './client-warning.ts'
+import { type Events, evidenceOf } from './evidence.ts'
 
 /** Returns undefined if the brokers are unavailable. */
 export type EvidenceLookup = () => Promise<Evidence | undefined>

@@ -4,10 +4,10 @@ import {
   HEADER_SIZE,
   nextOffset,
   recordsCount,
-} from '../../../../../protocol/records/index.js'
-import { counted } from '../../../../../util/format.js'
-import type { Delivery, JournalEvent, Write } from '../../evidence/journal-events.js'
-import type { ClientWarning } from './client-warning.js'
+} from '../../../../../protocol/records/index.ts'
+import { counted } from '../../../../../util/format.ts'
+import type { Delivery, JournalEvent, Write } from '../../evidence/journal-events.ts'
+import type { ClientWarning } from './client-warning.ts'
 
 export type Events = readonly JournalEvent[]
 

@@ -1,7 +1,7 @@
-import { checksum, hasProducerId } from '../../../../../protocol/records/index.js'
-import type { Write } from '../../evidence/journal-events.js'
-import type { ClientWarning } from './client-warning.js'
-import { contentOf, type Events, evidenceOf, isAppended } from './evidence.js'
+import { checksum, hasProducerId } from '../../../../../protocol/records/index.ts'
+import type { Write } from '../../evidence/journal-events.ts'
+import type { ClientWarning } from './client-warning.ts'
+import { contentOf, type Events, evidenceOf, isAppended } from './evidence.ts'
 
 /** Finds a batch that was appended twice. A retry after a rejected attempt is harmless. */
 export function* retriesWithoutIdempotence(events: Events): Iterable<ClientWarning> {

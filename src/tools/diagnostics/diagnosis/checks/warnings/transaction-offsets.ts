@@ -1,9 +1,9 @@
-import { groupBy } from '../../../../../util/group-by.js'
-import { sendersOf } from '../../../journal.js'
-import type { JournalEntry } from '../../../journal-entry.js'
-import type { Commit, Delivery, JournalEvent, Write } from '../../evidence/journal-events.js'
-import type { ClientWarning } from './client-warning.js'
-import { contentOf, type Events, endOf, evidenceOf, isAppended } from './evidence.js'
+import { groupBy } from '../../../../../util/group-by.ts'
+import { sendersOf } from '../../../journal.ts'
+import type { JournalEntry } from '../../../journal-entry.ts'
+import type { Commit, Delivery, JournalEvent, Write } from '../../evidence/journal-events.ts'
+import type { ClientWarning } from './client-warning.ts'
+import { contentOf, type Events, endOf, evidenceOf, isAppended } from './evidence.ts'
 
 /** Finds an OffsetCommit that commits the progress of a transaction before that transaction ends. */
 export function* commitsDuringTransactions(events: Events): Iterable<ClientWarning> {

@@ -1,7 +1,7 @@
 // Each library's name for the client settings in remedies. A key is the name in the Java client,
 // with the value if a remedy needs one.
 
-import type { Library } from '../../evidence/libraries.js'
+import type { Library } from '../../evidence/libraries.ts'
 
 /** A library without an entry has no such setting. NestJS and Spring Boot add to kafkajs and Java. */
 export type SettingNames = Readonly<

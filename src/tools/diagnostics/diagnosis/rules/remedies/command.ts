@@ -1,4 +1,4 @@
-import { samsaCommand, shellOption } from '../../../../../util/shell-quote.js'
+import { samsaCommand, shellOption } from '../../../../../util/shell-quote.ts'
 
 /**
  * Formats a complete command in backticks, quoted for a shell.

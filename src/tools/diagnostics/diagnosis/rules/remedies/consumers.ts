@@ -1,8 +1,8 @@
 // The remedies for consumers that differ between libraries by more than the name of a setting.
 
-import { groupBy } from '../../../../../util/group-by.js'
-import type { Library } from '../../evidence/libraries.js'
-import type { Remedy, RemedyContext } from './remedy.js'
+import { groupBy } from '../../../../../util/group-by.ts'
+import type { Library } from '../../evidence/libraries.ts'
+import type { Remedy, RemedyContext } from './remedy.ts'
 
 type Sentences = Readonly<Partial<Record<Library, string>>>
 

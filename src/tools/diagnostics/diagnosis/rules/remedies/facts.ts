@@ -1,10 +1,10 @@
 // Collects the values for a problem's remedy from its findings and the evidence.
 
-import { addressText } from '../../../../../env/net/address-text.js'
-import type { Evidence } from '../../evidence/evidence.js'
-import { type Library, libraryOf, libraryOfMember } from '../../evidence/libraries.js'
-import type { SubjectFinding } from '../finding.js'
-import type { RemedyFacts } from './remedy.js'
+import { addressText } from '../../../../../env/net/address-text.ts'
+import type { Evidence } from '../../evidence/evidence.ts'
+import { type Library, libraryOf, libraryOfMember } from '../../evidence/libraries.ts'
+import type { SubjectFinding } from '../finding.ts'
+import type { RemedyFacts } from './remedy.ts'
 
 /** Returns the options with which a samsa command reaches the diagnosed cluster. */
 export function targetOptionsOf({ target = {}, metadata }: Evidence): readonly string[] {

@@ -1,5 +1,5 @@
-import type { Library } from '../../evidence/libraries.js'
-import type { Remedy } from './remedy.js'
+import type { Library } from '../../evidence/libraries.ts'
+import type { Remedy } from './remedy.ts'
 
 /** The murmur2 partitioner of each library that has another default. */
 export const MURMUR2_PARTITIONERS: Readonly<Partial<Record<Library, string>>> = {

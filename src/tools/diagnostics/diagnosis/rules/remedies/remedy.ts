@@ -1,10 +1,10 @@
 // Writes the remedy of a rule for one client, with its library's settings and complete commands.
 
-import type { TopicPartition } from '../../../../../protocol/topic-partition.js'
-import type { AclGrant } from '../../../acls/acl-text.js'
-import type { Library } from '../../evidence/libraries.js'
-import { type ClientSetting, settingName, settingText } from './client-settings.js'
-import { commandText } from './command.js'
+import type { TopicPartition } from '../../../../../protocol/topic-partition.ts'
+import type { AclGrant } from '../../../acls/acl-text.ts'
+import type { Library } from '../../evidence/libraries.ts'
+import { type ClientSetting, settingName, settingText } from './client-settings.ts'
+import { commandText } from './command.ts'
 
 export interface MissingAcl extends AclGrant {
   /** Whether the name is random from its start, so that no ACL can match the next one. */

@@ -1,5 +1,5 @@
-import { type AclGrant, aclEntries, flowYaml } from '../../../acls/acl-text.js'
-import type { MissingAcl, Remedy, RemedyContext } from './remedy.js'
+import { type AclGrant, aclEntries, flowYaml } from '../../../acls/acl-text.ts'
+import type { MissingAcl, Remedy, RemedyContext } from './remedy.ts'
 
 const MAX_ACLS = 4
 /** `samsa acls create` would read these names as a list, and allow other resources. */

@@ -1,6 +1,6 @@
 import { Kafka } from 'kafkajs'
 import t from 'tap'
-import { startBroker } from '../../../../../../src/index.js'
+import { startBroker } from '../../../../../../src/index.ts'
 
 const ANONYMOUS = 'ANONYMOUS'
 

@@ -1,6 +1,6 @@
 import { Kafka, type KafkaConfig } from 'kafkajs'
 import t, { type Test } from 'tap'
-import { startBroker, startCluster } from '../../../../../../src/index.js'
+import { startBroker, startCluster } from '../../../../../../src/index.ts'
 
 async function connectAdmin(t: Test, config: KafkaConfig) {
   const admin = new Kafka({ ...config, retry: { retries: 0 } }).admin()
