@@ -1,5 +1,5 @@
-// npx tsx scripts/apache-kafka.ts start DIRECTORY [PORT] [key=value ...]   until Ctrl-C
-// npx tsx scripts/apache-kafka.ts TOOL ARGS...                             topics, dump-log, ...
+// node scripts/apache-kafka.ts start DIRECTORY [PORT] [key=value ...]   until Ctrl-C
+// node scripts/apache-kafka.ts TOOL ARGS...                             topics, dump-log, ...
 // Runs Apache Kafka or one of its tools for comparison. Requires Java and Maven.
 // SAMSA_TEST_KAFKA=4.3.1 selects a release other than the latest.
 import {

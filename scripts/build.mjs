@@ -4,8 +4,8 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 
 // With static imports, old Node could fail to link these modules before the check runs.
-const { buildIfChanged, productInputs } = await import('./build/if-changed.mjs')
-const { buildPackage } = await import('./build/package.mjs')
+const { buildIfChanged, productInputs } = await import('./build/if-changed.ts')
+const { buildPackage } = await import('./build/package.ts')
 
 const root = fileURLToPath(new URL('..', import.meta.url))
 

@@ -25,7 +25,6 @@ const TEST_TOOLS = [
   'tap',
   'tap-parser',
   'tcompare',
-  'tsx',
 ]
 const INSTALL = 'npm ci --include=dev --ignore-scripts --no-audit --no-fund'
 

@@ -8,10 +8,10 @@ import { skipUnlessLinux } from './support/platform.ts'
 
 type Counts = Record<'passed' | 'failed' | 'skipped' | 'todo', number>
 
-const { runTap } = (await import(pathToFileURL('scripts/test/run-tap.mjs').href)) as {
+const { runTap } = (await import(pathToFileURL('scripts/test/run-tap.ts').href)) as {
   runTap(files: string[], options: object): Promise<{ counts: Counts; cpuSeconds: number }>
 }
-const { formatCounts } = (await import(pathToFileURL('scripts/test/results.mjs').href)) as {
+const { formatCounts } = (await import(pathToFileURL('scripts/test/results.ts').href)) as {
   formatCounts(counts: Counts): string
 }
 
@@ -130,15 +130,15 @@ t.test('a string in a pattern must be equal', async (t) => {
 })
 
 t.test('--help lists the parts, and a file has the Kafka release of its part', async (t) => {
-  const { stdout } = spawnSync(process.execPath, ['scripts/test.mjs', '--help'])
+  const { stdout } = spawnSync(process.execPath, ['scripts/test.ts', '--help'])
   t.match(`${stdout}`, /^ {2}oracle +oracle\/live/m)
-  const { environmentOf, ownerOf } = await import(pathToFileURL('scripts/test/selection.mjs').href)
+  const { environmentOf, ownerOf } = await import(pathToFileURL('scripts/test/selection.ts').href)
   const { latest } = JSON.parse(readFileSync('test/support/apache-kafka/releases.json', 'utf8'))
   t.equal(environmentOf(ownerOf('build/test/oracle/live.test.js')).SAMSA_TEST_KAFKA, latest)
 })
 
 t.test('a file belongs to the part with the longest path and its speed', async (t) => {
-  const { ownerOf } = await import(pathToFileURL('scripts/test/selection.mjs').href)
+  const { ownerOf } = await import(pathToFileURL('scripts/test/selection.ts').href)
   const partOf = (path: string) => ownerOf(`build/test/${path}.test.js`).name
   t.equal(partOf('integration/tools/new'), 'integration')
   t.equal(partOf('integration/tools/new.slow'), 'slow-integration')
@@ -150,7 +150,7 @@ t.test('a file belongs to the part with the longest path and its speed', async (
 })
 
 t.test('parts run concurrently only up to a total weight', async (t) => {
-  const { runQueue } = await import(pathToFileURL('scripts/test/schedule.mjs').href)
+  const { runQueue } = await import(pathToFileURL('scripts/test/schedule.ts').href)
   const weights: Record<string, number> = { huge: 9, heavy1: 2, heavy2: 2, light1: 1, light2: 1 }
   const running = new Set<string>()
   const atStarts: string[] = []

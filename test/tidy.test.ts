@@ -2,8 +2,7 @@ import { readdirSync, readFileSync } from 'node:fs'
 import { dirname, join, normalize } from 'node:path/posix'
 import t from 'tap'
 
-// The sources, also when this file runs compiled from build/test.
-const root = new URL(import.meta.url.includes('/build/test/') ? '../..' : '..', import.meta.url)
+const root = new URL('..', import.meta.url)
 
 /** The folders that a running node needs. Each may import only itself and those listed before it. */
 const BROKER = [
@@ -146,7 +145,7 @@ function importsOf(file: string): Import[] {
   const source = text(file)
   const found = [...source.matchAll(STATIC_IMPORT), ...source.matchAll(DYNAMIC_IMPORT)]
   return found.map(([, specifier]) => {
-    const to = normalize(join(dirname(file), specifier!.replace(/\.js$/, '.ts')))
+    const to = normalize(join(dirname(file), specifier!))
     return { from: file, to: code.has(`${to}x`) ? `${to}x` : to }
   })
 }
@@ -289,7 +288,7 @@ t.test('timers come from machine-time.ts, which bypasses fake timers', async (t)
   const call = /(?<![.\w])(?:(?:set|clear)(?:Timeout|Interval|Immediate)|queueMicrotask)(?=\()/g
   const violations = sources.flatMap((file) => {
     if (WEB_PAGES.test(file) || file === 'src/env/time/machine-time.ts') return []
-    const imported = /import \{([^}]*)\} from '[^']*machine-time\.js'/.exec(code.get(file)!)?.[1]
+    const imported = /import \{([^}]*)\} from '[^']*machine-time\.ts'/.exec(code.get(file)!)?.[1]
     const called = stripLiterals(code.get(file)!).match(call) ?? []
     return called.filter((name) => !imported?.includes(name)).map((name) => `${file}: ${name}`)
   })

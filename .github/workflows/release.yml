@@ -70,7 +70,7 @@ jobs:
         with:
           name: files
           path: release
-      - run: node scripts/release/smoke.mjs executable release
+      - run: node scripts/release/smoke.ts executable release
 
   image:
     name: Image for ${{ matrix.architecture }}
@@ -90,7 +90,7 @@ jobs:
           node-version: 26
       - run: npm ci
       - run: npm run release -- image --image "samsa:$ARCHITECTURE"
-      - run: node scripts/release/smoke.mjs image "samsa:$ARCHITECTURE"
+      - run: node scripts/release/smoke.ts image "samsa:$ARCHITECTURE"
       - run: docker save --output "$ARCHITECTURE.tar" "samsa:$ARCHITECTURE"
       - uses: actions/upload-artifact@v7
         with:
@@ -124,7 +124,7 @@ jobs:
           merge-multiple: true
           path: release/images
       - run: docker login ghcr.io --username "$GITHUB_ACTOR" --password-stdin <<< "$GH_TOKEN"
-      - run: node scripts/release/publish.mjs --repository "$GITHUB_REPOSITORY" --tag "$GITHUB_REF_NAME" release
+      - run: node scripts/release/publish.ts --repository "$GITHUB_REPOSITORY" --tag "$GITHUB_REF_NAME" release
 
   pages:
     name: Publish the playground

@@ -29,7 +29,7 @@ const PROJECT = {
 
 /** Installs the test runners of the part `runtimes` if necessary, and returns the folder of their commands. */
 export async function installRunners(): Promise<string> {
-  const { missingTool, toolEnvironment } = await import(resolve('scripts/test/tools.mjs'))
+  const { missingTool, toolEnvironment } = await import(resolve('scripts/test/tools.ts'))
   const missing = await missingTool({ tools: ['Bun, Deno, Yarn, Jest and Vitest'] }, true)
   if (missing !== undefined) throw new Error(`Failed to install ${missing}`)
   return join(toolEnvironment.SAMSA_TEST_RUNTIMES, 'node_modules/.bin')

@@ -17,7 +17,7 @@ class ExecutableHook(BuildHookInterface):  # type: ignore[type-arg]  # The param
         subprocess.run([node, "scripts/install-build-packages.mjs"], cwd=checkout, check=True)
         with TemporaryDirectory() as directory:
             manifest = Path(directory, "contents.json")
-            subprocess.run([node, "scripts/release/wheel-contents.mjs", manifest], cwd=checkout, check=True)
+            subprocess.run([node, "scripts/release/wheel-contents.ts", manifest], cwd=checkout, check=True)
             contents = json.loads(manifest.read_bytes())
         build_data["pure_python"] = False
         build_data["tag"] = contents["tag"]

@@ -13,7 +13,7 @@ interface Client {
     | { readonly lock: string; readonly package: string }
     | { readonly requirements: string; readonly package: string }
     | { readonly goMod: string; readonly module: string }
-  /** The part in scripts/test/parts.mjs that runs this client's tests. */
+  /** The part in scripts/test/parts.ts that runs this client's tests. */
   readonly part: string
   readonly run: string
 }

@@ -6,7 +6,7 @@ const Module = require('node:module')
 process.execArgv = []
 
 // tap follows every promise to attribute uncaught errors to a test, which costs more than most
-// tests do. load-files.mjs reports these errors instead.
+// tests do. load-files.ts reports these errors instead.
 const unusedHook = { enable: () => unusedHook, disable: () => unusedHook }
 asyncHooks.createHook = () => unusedHook
 Module.syncBuiltinESMExports()

@@ -16,7 +16,7 @@ const dist = mkdtempSync(resolve('build/documented-'))
 t.teardown(() => rmSync(dist, { recursive: true }))
 cpSync(dirname(MAIN), dist, { recursive: true })
 const { writePlaygroundAsset } = await import(
-  pathToFileURL('scripts/build/playground-site.mjs').href
+  pathToFileURL('scripts/build/playground-site.ts').href
 )
 await writePlaygroundAsset('.', dist)
 const environment = {

@@ -10,7 +10,7 @@ import { temporaryDirectory } from '../support/teardown.ts'
 const built = await run(process.execPath, ['scripts/build.mjs'], { timeoutMs: 300_000 })
 if (built.code !== 0) throw new Error(built.stderr)
 
-/** Replaces `npm install`, which needs a registry. `scripts/try-package.mjs` covers that. */
+/** Replaces `npm install`, which needs a registry. `scripts/try-package.ts` covers that. */
 function linkPackages(project: string): void {
   mkdirSync(join(project, 'node_modules/.bin'), { recursive: true })
   symlinkSync(resolve('.'), join(project, 'node_modules/samsa'))

@@ -1,5 +1,5 @@
 // Runs the scripts against two brokers and prints the unexpected differences between their responses:
-//   npx tsx test/oracle/compare.ts [ACTUAL [REFERENCE [SCRIPT ...]]]
+//   node test/oracle/compare.ts [ACTUAL [REFERENCE [SCRIPT ...]]]
 // A broker is `samsa` or `apache-kafka` (a new one for each script), `recordings` (Apache Kafka's recorded
 // responses), or the HOST:PORT of an empty broker. The default compares samsa with the recordings.
 

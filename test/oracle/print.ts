@@ -1,5 +1,5 @@
 // Prints a broker's responses to the scripts, one JSON line per exchange:
-//   npx tsx test/oracle/print.ts HOST:PORT [SCRIPT ...]
+//   node test/oracle/print.ts HOST:PORT [SCRIPT ...]
 
 import { scriptsNamed } from './scripts/index.ts'
 import { runScript } from './support/run-script.ts'

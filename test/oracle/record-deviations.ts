@@ -1,5 +1,5 @@
 // Records samsa's responses to the requests that are marked as deviations, in deviations/:
-//   npx tsx test/oracle/record-deviations.ts [SCRIPT ...]
+//   node test/oracle/record-deviations.ts [SCRIPT ...]
 // Check every changed response against docs/deviations.md before you commit it.
 
 import { scriptsNamed } from './scripts/index.ts'

@@ -1,5 +1,5 @@
 // Copies a partition directory from a running Apache Kafka to test/golden/orders-0:
-//   npx tsx test/oracle/record-partition.ts
+//   node test/oracle/record-partition.ts
 import { cp, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { ApiKey } from '../../src/protocol/api-keys.ts'

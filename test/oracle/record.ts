@@ -1,5 +1,5 @@
 // Runs each script against a new Apache Kafka, and stores the responses in recordings/:
-//   npx tsx test/oracle/record.ts [SCRIPT ...]
+//   node test/oracle/record.ts [SCRIPT ...]
 import { advertisedBy, writeAdvertised } from '../support/requests/advertised.ts'
 import { scriptsNamed } from './scripts/index.ts'
 import { apacheKafka, withApacheKafka } from './support/brokers.ts'

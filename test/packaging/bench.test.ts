@@ -12,7 +12,7 @@ const WITHIN_MS = 500_000
 t.test('every benchmark works', async (t) => {
   const project = temporaryDirectory(t)
   await installedCommand(project)
-  const { code, stdout, stderr } = await run(process.execPath, ['scripts/bench.mjs', '--smoke'], {
+  const { code, stdout, stderr } = await run(process.execPath, ['scripts/bench.ts', '--smoke'], {
     env: { BENCH_DIST: join(project, 'node_modules/samsa/dist') },
     timeoutMs: WITHIN_MS,
   })
@@ -26,7 +26,7 @@ t.test('every benchmark works', async (t) => {
 t.test('--earlier is honoured or reported', async (t) => {
   const dist = dirname(MAIN)
   const withEarlier = (...args: string[]) =>
-    run(process.execPath, ['scripts/bench.mjs', ...args, '--earlier', dist], {
+    run(process.execPath, ['scripts/bench.ts', ...args, '--earlier', dist], {
       env: { BENCH_DIST: dist },
       timeoutMs: WITHIN_MS,
     })
@@ -43,7 +43,7 @@ t.test('--earlier is honoured or reported', async (t) => {
 t.test('--unpaced avoids BBR, or explains how to', async (t) => {
   const { code, stdout, stderr } = await run(
     process.execPath,
-    ['scripts/bench.mjs', 'exec', '--rounds', '1', '--unpaced'],
+    ['scripts/bench.ts', 'exec', '--rounds', '1', '--unpaced'],
     { env: { BENCH_DIST: dirname(MAIN) }, timeoutMs: WITHIN_MS },
   )
   if (code === 0) t.match(stdout, /TCP congestion control (?!bbr)/)

@@ -18,7 +18,7 @@ import { skipOnWindows } from '../support/platform.ts'
 import { temporaryDirectory } from '../support/teardown.ts'
 import { mustRun, runWithoutTap } from './examples/package.ts'
 
-const SCRIPT = pathToFileURL('scripts/build/if-changed.mjs').href
+const SCRIPT = pathToFileURL('scripts/build/if-changed.ts').href
 const { buildIfChanged, productInputs } = await import(SCRIPT)
 
 /** Creates and builds a project whose build copies its sources. */

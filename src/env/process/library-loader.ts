@@ -16,7 +16,7 @@ type ChunkFactory = (
   filename: string,
 ) => void
 
-/** The chunks that `scripts/build/library.mjs` builds. An id is a path relative to `lib/`. */
+/** The chunks that `scripts/build/library.ts` builds. An id is a path relative to `lib/`. */
 export interface ChunkManifest {
   /** The chunk that exports the public API. */
   readonly entry: string

@@ -13,7 +13,7 @@ import type { ZstdBackend } from './zstd-backend.ts'
  * zstddec's ignores errors, so this module calls the binaries directly. Both versions are pinned.
  */
 
-/** The encoder and the decoder: deflated, in base64, separated by a space (scripts/build/playground-site.mjs). */
+/** The encoder and the decoder: deflated, in base64, separated by a space (scripts/build/playground-site.ts). */
 declare const SAMSA_ZSTD_WASM: string | undefined
 type Binary = 'encoder' | 'decoder'
 

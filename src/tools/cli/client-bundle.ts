@@ -1,4 +1,4 @@
-// The client bundle is the command without the broker, and loads faster. `scripts/build/command.mjs` lists the
+// The client bundle is the command without the broker, and loads faster. `scripts/build/command.ts` lists the
 // modules that it omits. The full bundle runs every command, so a name that is missing here costs only time.
 
 /** First arguments, in the singular, whose commands import no omitted module. */

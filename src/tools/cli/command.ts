@@ -5,6 +5,7 @@ import {
   exitProcess,
   installSignalPolicy,
 } from '../../env/process/signals.ts'
+import { VERSION } from '../../env/process/version.ts'
 import { type Invocation, isJsonStart, parseCommandLine } from './program.ts'
 import { FAILED, reportError, USAGE_ERROR } from './report-error.ts'
 import { errorLine, readyLine } from './start/json-result.ts'
@@ -21,9 +22,6 @@ import {
   printStderr,
   printWarning,
 } from './terminal/terminal.ts'
-
-/** Defined by the build. */
-declare const SAMSA_VERSION: string
 
 const BACKGROUND = '--background'
 
@@ -64,7 +62,7 @@ async function run(
   let lines: readonly string[] = []
   let exitCode = 0
   if (invocation.kind === 'help') lines = invocation.lines
-  else if (invocation.kind === 'version') lines = [SAMSA_VERSION]
+  else if (invocation.kind === 'version') lines = [VERSION]
   else if (invocation.kind === 'start') lines = await startInBackground(args, invocation.args)
   else if (invocation.kind === 'completion') {
     const { completion } = await import('./completion.ts')

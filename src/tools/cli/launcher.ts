@@ -1,4 +1,4 @@
-// The package's `samsa` executable. It runs a bundle that `scripts/build/command.mjs` builds, with a compile cache.
+// The package's `samsa` executable. It runs a bundle that `scripts/build/command.ts` builds, with a compile cache.
 import { createRequire } from 'node:module'
 import { join } from 'node:path'
 import { readNamedFile } from '../../env/disk/host-files.ts'

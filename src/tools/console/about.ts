@@ -1,9 +1,7 @@
+import { VERSION } from '../../env/process/version.ts'
 import { type Route, route } from '../http/route.ts'
 import type { ClusterFault } from './cluster/faults.ts'
 import type { ConsoleContext } from './context.ts'
-
-/** Injected by the build. */
-declare const SAMSA_VERSION: string | undefined
 
 /** An optional feature that is available only for samsa brokers. */
 export type Capability = 'controls' | 'logFiles'
@@ -29,7 +27,7 @@ export function aboutRoutes(): readonly Route<ConsoleContext>[] {
       handle: ({ context }): About => {
         sinceMs ??= context.recording.capture.nowMs()
         return {
-          version: typeof SAMSA_VERSION === 'string' ? SAMSA_VERSION : 'unbuilt',
+          version: VERSION,
           kafka: context.bootstrapServers(),
           has: [
             ...(context.hasControls ? (['controls'] as const) : []),

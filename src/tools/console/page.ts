@@ -13,6 +13,6 @@ async function loadBundle(): Promise<Readonly<Record<string, string>>> {
   if (typeof SAMSA_PAGE === 'string') return JSON.parse(SAMSA_PAGE)
   // When running from source, bundle the page on demand.
   const root = new URL('../../../', moduleBase)
-  const { bundlePage } = await import(new URL('scripts/build/page.mjs', root).href)
+  const { bundlePage } = await import(new URL('scripts/build/page.ts', root).href)
   return (await bundlePage(decodeURIComponent(root.pathname))).files
 }

@@ -1,4 +1,4 @@
-// Records Apache Avro's results for tests without Java: npx tsx test/compat/avro/record.ts
+// Records Apache Avro's results for tests without Java: node test/compat/avro/record.ts
 import { writeFileSync } from 'node:fs'
 import { runApacheAvro } from '../../support/avro/apache-avro.ts'
 import { RECORDED } from '../../support/avro/recorded.ts'

@@ -1,5 +1,5 @@
 // Records the tools' output against a new Apache Kafka broker per scenario:
-// npx tsx test/compat/java/record.ts [SCENARIO ...]
+// node test/compat/java/record.ts [SCENARIO ...]
 // Like samsa, the broker is the latest release on a directory of the previous one. The tools are
 // the previous release's, as in the tests.
 import { mkdtemp, rm } from 'node:fs/promises'

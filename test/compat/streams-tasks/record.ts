@@ -1,5 +1,4 @@
-// Records Apache Kafka's results for tests without Java: npx tsx
-// test/compat/streams-tasks/record.ts
+// Records Apache Kafka's results for tests without Java: node test/compat/streams-tasks/record.ts
 import { writeFileSync } from 'node:fs'
 import { generateGroups } from '../../support/streams-tasks/groups.ts'
 import { RECORDED_GROUPS, RECORDED_TOPOLOGIES } from '../../support/streams-tasks/recorded.ts'

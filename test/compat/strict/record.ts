@@ -1,4 +1,4 @@
-// Records the transient states of a new Apache Kafka cluster: npx tsx test/compat/strict/record.ts NODES [PROGRAM]
+// Records the transient states of a new Apache Kafka cluster: node test/compat/strict/record.ts NODES [PROGRAM]
 // With a program's name, such as 'java careful-round-trip', it replaces only that program's results.
 // It needs a JDK, Maven, Go, and a Python with confluent-kafka (SAMSA_TEST_PYTHON).
 import { writeFileSync } from 'node:fs'

@@ -12,7 +12,7 @@ export interface Example {
 
 /** Commands that cannot run in the sandbox, with the reason. A block can also be marked `no-run: REASON`. */
 export const NOT_RUN: readonly (readonly [command: RegExp, reason: string])[] = [
-  [/^npm (ci|install|pack)\b/, 'needs a package registry; scripts/try-package.mjs covers it'],
+  [/^npm (ci|install|pack)\b/, 'needs a package registry; scripts/try-package.ts covers it'],
   [
     /^npm run (release|kit)\b|^install release\//,
     'needs a package registry; the parts release and kit-* cover it',

@@ -13,7 +13,7 @@ import { finishLab } from './site.ts'
 t.after(closeBrowser)
 // The test build of the command omits the site, which no other test needs.
 const { writePlaygroundAsset } = await import(
-  pathToFileURL('scripts/build/playground-site.mjs').href
+  pathToFileURL('scripts/build/playground-site.ts').href
 )
 await writePlaygroundAsset('.', dirname(MAIN))
 

@@ -5,7 +5,7 @@ import { newPage } from '../console/browser.ts'
 
 /** Builds the site as `npm run playground` does. @returns the `file:` URL of its page */
 export const buildSite = (directory: string): string =>
-  execFileSync(process.execPath, ['scripts/playground.mjs', directory], { encoding: 'utf8' }).trim()
+  execFileSync(process.execPath, ['scripts/playground.ts', directory], { encoding: 'utf8' }).trim()
 
 /** Opens the site. A network request, or one that the page's policy blocks, fails the test. */
 export async function openSite(t: Test, url: string): Promise<Page> {

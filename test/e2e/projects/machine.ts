@@ -10,15 +10,13 @@ import {
 import { dirname, join } from 'node:path'
 import type { Test } from 'tap'
 import { isAlive } from '../../../src/env/process/processes.ts'
+import { VERSION } from '../../../src/env/process/version.ts'
 import { directoryWith, type Files, writeFiles } from '../../support/files.ts'
 import { MAIN, Samsa } from '../../support/samsa-command.ts'
 import { until } from '../../support/until.ts'
 
 export const FILE = 'samsa.config.yaml'
 export const OVERRIDE_FILE = 'samsa.config.override.yaml'
-
-/** Defined by the build. */
-declare const SAMSA_VERSION: string
 
 /**
  * Moves the wall clock by DAYS, replaces port 9092 by DEFAULT_PORT, and lists each background broker's process.
@@ -156,10 +154,7 @@ export function otherRelease(): string {
     // The name is the key of the compile cache.
     const key = name.slice(0, -'.js'.length)
     launcher = launcher.replaceAll(key, `other-${key}`)
-    writeFileSync(
-      join(folder, 'cli', `other-${name}`),
-      text.replaceAll(`"${SAMSA_VERSION}"`, '"99.0.0"'),
-    )
+    writeFileSync(join(folder, 'cli', `other-${name}`), text.replaceAll(`"${VERSION}"`, '"99.0.0"'))
   }
   writeFileSync(main, launcher)
   return main

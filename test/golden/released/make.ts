@@ -1,4 +1,4 @@
-// Usage: npx tsx test/golden/released/make.ts DIST
+// Usage: node test/golden/released/make.ts DIST
 // Uses the built package of an earlier release (DIST/index.js) to generate the fixtures in this
 // folder: a data directory, its expected content and a snapshot. Later releases must open them.
 import { cpSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'

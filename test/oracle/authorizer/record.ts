@@ -1,5 +1,5 @@
 // Records the decisions of Apache Kafka's authorizer for 10,000 queries:
-//   npx tsx test/oracle/authorizer/record.ts
+//   node test/oracle/authorizer/record.ts
 import { writeFileSync } from 'node:fs'
 import { apacheKafkaDecisions } from '../../support/authorizer/decisions.ts'
 import { querySets } from '../../support/authorizer/queries.ts'

@@ -1,6 +1,6 @@
 // Records Apache Kafka's results in the given degraded states, or in all of them.
 //
-//   npx tsx test/oracle/degraded/record.ts [STATE...]
+//   node test/oracle/degraded/record.ts [STATE...]
 import { writeFile } from 'node:fs/promises'
 import { withKafka } from './kafka-cluster.ts'
 import { recordingOf, resultsIn, states } from './states.ts'

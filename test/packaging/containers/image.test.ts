@@ -45,7 +45,7 @@ const variables = (environment: Readonly<Record<string, string>>): string[] =>
   Object.entries(environment).flatMap(([name, value]) => ['--env', `${name}=${value}`])
 
 t.test("the image passes the release's smoke test", async (t) => {
-  const args = ['scripts/release/smoke.mjs', 'image', IMAGE]
+  const args = ['scripts/release/smoke.ts', 'image', IMAGE]
   const options = { env: engine.environment, timeoutMs: 120_000 }
   t.match(await runWithoutTap(process.execPath, args, options), {
     code: 0,

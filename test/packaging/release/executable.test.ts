@@ -73,7 +73,7 @@ t.test(
   'libatomic is hidden from these tests',
   skipUnlessLinux('it is a Linux library'),
   async (t) => {
-    const { nodeBinary } = await import(resolve('scripts/release/binaries.mjs'))
+    const { nodeBinary } = await import(resolve('scripts/release/binaries.ts'))
     const unpatched: string = nodeBinary(`linux-${process.arch}`)
     t.match(await run(unpatched, ['--version'], { env: ISOLATED_ENV }), {
       code: 127,
@@ -83,7 +83,7 @@ t.test(
 )
 
 t.test("the executable passes the release's smoke test", async (t) => {
-  const args = ['scripts/release/smoke.mjs', 'executable', dirname(executable)]
+  const args = ['scripts/release/smoke.ts', 'executable', dirname(executable)]
   t.match(await runWithoutTap(process.execPath, args, { timeoutMs: 120_000 }), {
     code: 0,
     stdout: /produces and consumes/,

@@ -4,7 +4,7 @@ import { join, resolve } from 'node:path'
 import t from 'tap'
 import { temporaryDirectory } from '../../support/teardown.ts'
 
-const { sign } = (await import(resolve('scripts/release/macho-signature.mjs'))) as {
+const { sign } = (await import(resolve('scripts/release/macho-signature.ts'))) as {
   sign(path: string, identifier: string): void
 }
 

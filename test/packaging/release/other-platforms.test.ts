@@ -12,12 +12,12 @@ import { releasedFiles } from './built.ts'
 import { withoutLibatomic } from './libatomic.ts'
 
 const { LC_SEGMENT_64, loadCommands } = (await import(
-  resolve('scripts/release/macho-file.mjs')
+  resolve('scripts/release/macho-file.ts')
 )) as {
   LC_SEGMENT_64: number
   loadCommands(file: Buffer): Iterable<{ command: number; at: number }>
 }
-const { addonAssets } = (await import(resolve('scripts/release/binaries.mjs'))) as {
+const { addonAssets } = (await import(resolve('scripts/release/binaries.ts'))) as {
   addonAssets(platform: string): Record<string, string>
 }
 const LC_DYLD_CHAINED_FIXUPS = 0x80000034

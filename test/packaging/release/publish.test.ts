@@ -7,7 +7,7 @@ import { temporaryDirectory } from '../../support/teardown.ts'
 import { runWithoutTap } from '../examples/package.ts'
 
 const { version } = JSON.parse(readFileSync('package.json', 'utf8'))
-const { pythonVersion } = await import(`${process.cwd()}/scripts/release/version.mjs`)
+const { pythonVersion } = await import(`${process.cwd()}/scripts/release/version.ts`)
 const TAG = `v${version}`
 const PLATFORMS = ['linux-x64', 'linux-arm64', 'darwin-arm64', 'win32-x64']
 const WHEEL_TAGS = [
@@ -37,7 +37,7 @@ function prepare(t: Test, dockerExitCode = 0) {
     const script = `#!/bin/sh\necho ${name} "$@" >> '${log}'\nexit ${code}\n`
     writeFileSync(join(bin, name), script, { mode: 0o755 })
   }
-  const args = ['scripts/release/publish.mjs', '--repository', 'Owner/samsa', folder]
+  const args = ['scripts/release/publish.ts', '--repository', 'Owner/samsa', folder]
   return {
     folder,
     publish: (...more: string[]) =>

@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import type { Teardown } from '../../support/teardown.ts'
 import { until } from '../../support/until.ts'
 
-/** Contains node.exe and a script that runs Wine with its own prefix; see scripts/test/tools.mjs. */
+/** Contains node.exe and a script that runs Wine with its own prefix; see scripts/test/tools.ts. */
 const WINE_HOME = process.env.SAMSA_TEST_WINE!
 
 /** Windows Node under Wine, whose drive Z: is the root directory. */

@@ -159,7 +159,7 @@ export async function simulateCluster(seed: number, write?: Write): Promise<Outc
   try {
     return await simulation.run()
   } catch (error) {
-    const replay = `CLUSTER_SEED=${seed} CLUSTER_TRACE=trace.txt node scripts/test.mjs simulation/cluster`
+    const replay = `CLUSTER_SEED=${seed} CLUSTER_TRACE=trace.txt node scripts/test.ts simulation/cluster`
     const { message, stack } = error as Error
     const reason = error instanceof BrokenInvariant ? message : stack
     const atMs = simulation.cluster.world.passedMs.toFixed(1)

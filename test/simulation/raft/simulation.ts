@@ -272,7 +272,7 @@ export async function simulate(seed: number, write?: (line: string) => void): Pr
   try {
     return await new Simulation(seed, write).run()
   } catch (error) {
-    const replay = `SIMULATION_SEED=${seed} SIMULATION_TRACE=trace.txt node scripts/test.mjs simulation/`
+    const replay = `SIMULATION_SEED=${seed} SIMULATION_TRACE=trace.txt node scripts/test.ts simulation/`
     throw new Error(`seed ${seed}: ${error}\nto reproduce: ${replay}`, { cause: error })
   }
 }

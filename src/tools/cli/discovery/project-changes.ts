@@ -3,6 +3,7 @@
 import { relative } from 'node:path'
 import { absolutePath } from '../../../env/disk/absolute-path.ts'
 import { namedPathType } from '../../../env/disk/host-files.ts'
+import { VERSION } from '../../../env/process/version.ts'
 import { listed, plural } from '../../../util/format.ts'
 import { overridePathOf } from '../../embedded/project/override-path.ts'
 import { contentDigest } from '../../embedded/seed/digests.ts'
@@ -11,9 +12,6 @@ import { diskStorage } from '../../embedded/seed/seed-storage.ts'
 import type { BrokerState, Exposure } from './broker-record.ts'
 import { type BrokerProject, projectFileIn } from './project-discovery.ts'
 import { describeDifferences } from './seed-differences.ts'
-
-/** Defined by the build. */
-declare const SAMSA_VERSION: string
 
 /** Lists the files that have changed since a broker read them, relative to the project's directory. */
 export function changedFiles({ directory, file, digests }: BrokerProject): readonly string[] {
@@ -64,10 +62,10 @@ const restartAdvice = (state: BrokerState): string =>
 
 /** Returns a phrase about a broker's release, or undefined if it is the release of this command. */
 export function otherReleaseOf({ version }: BrokerState): string | undefined {
-  if (version === SAMSA_VERSION) return undefined
+  if (version === VERSION) return undefined
   return version === undefined
     ? 'an earlier release of samsa'
-    : `release ${version} of samsa instead of ${SAMSA_VERSION}`
+    : `release ${version} of samsa instead of ${VERSION}`
 }
 
 function describeRelease(state: BrokerState): string | undefined {

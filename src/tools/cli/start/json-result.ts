@@ -1,14 +1,13 @@
 // The one line that `samsa start --json` prints. The kits read its fields.
+
 import { resolve } from 'node:path'
+import { VERSION } from '../../../env/process/version.ts'
 import type { Started, StartResult } from '../discovery/started.ts'
 import { escapeJson } from '../terminal/terminal.ts'
 import { readKcatSettings } from './security/kcat-settings.ts'
 
-/** Defined by the build. */
-declare const SAMSA_VERSION: string
-
 const resultLine = (status: 'ready' | 'error', fields: object): string =>
-  escapeJson(JSON.stringify({ status, version: SAMSA_VERSION, ...fields }))
+  escapeJson(JSON.stringify({ status, version: VERSION, ...fields }))
 
 export function readyLine(
   started: Started & Pick<StartResult, 'testBrokers'>,

@@ -6,6 +6,7 @@ import { NodeDisk } from '../../../env/disk/node-disk.ts'
 import type { Logger } from '../../../env/logger.ts'
 import { addressText } from '../../../env/net/address-text.ts'
 import { HAS_SIGNALS } from '../../../env/process/processes.ts'
+import { VERSION } from '../../../env/process/version.ts'
 import { randomUuid, systemRandom } from '../../../env/random.ts'
 import { pause, systemClock } from '../../../env/time/clock.ts'
 import { BROKER_RECORD_FILE } from '../../../storage/file-names.ts'
@@ -32,9 +33,6 @@ import { NODE_VARIABLE } from '../terminal/log.ts'
 import { findExposure } from './exposure.ts'
 import type { StartArguments } from './options/arguments.ts'
 import { hasProjectData } from './project-data.ts'
-
-/** Defined by the build. */
-declare const SAMSA_VERSION: string
 
 const STOP_FILE = 'stop'
 const STOP_POLL_MS = 200
@@ -93,7 +91,7 @@ export class OwnRecord {
     return {
       isBackground: this.isBackground,
       pid: process.pid,
-      version: SAMSA_VERSION,
+      version: VERSION,
       profile: args.profile,
       addresses,
       localAddress: selectLocalAddress(started, args),

@@ -17,7 +17,7 @@ import {
   type Struct,
   type TopicNames,
 } from './entities.ts'
-import type { ApiSelector, FaultSelectors, FaultSpec } from './fault-spec.ts'
+import type { FaultSelectors, FaultSpec } from './fault-spec.ts'
 import { type RecordMatcher, recordMatcher } from './record-matcher.ts'
 import { type EntitySelection, MessageSplitter, type Split } from './split.ts'
 
@@ -66,13 +66,9 @@ export class RequestMatcher {
   #hasReportedClientId = false
   readonly broker: BrokerKnowledge
 
-  constructor(
-    spec: FaultSpec,
-    broker: BrokerKnowledge,
-    api: ApiSelector = 'api' in spec ? spec.api : '*',
-  ) {
+  constructor(spec: FaultSpec, broker: BrokerKnowledge) {
     this.broker = broker
-    this.#apis = selectedApis(api)
+    this.#apis = selectedApis('api' in spec ? spec.api : '*')
     this.#isClient =
       spec.clientId === undefined ? undefined : nameMatcher(spec.clientId, broker.onPatternTimeout)
     this.#connection = spec.connection

@@ -134,9 +134,9 @@ t.test('invalid command lines are usage errors', async (t) => {
 t.test('starting a broker does not load the other commands', async (t) => {
   const loaded = new Set(['src/tools/cli/command.ts', 'src/tools/cli/start/start.ts'])
   for (const file of loaded) {
-    const imports = readFileSync(file, 'utf8').matchAll(/^import (?!type)[^']*'(\.[^']+)\.js'/gm)
+    const imports = readFileSync(file, 'utf8').matchAll(/^import (?!type)[^']*'(\.[^']+)'/gm)
     for (const [, specifier] of imports) {
-      const path = posix.join(posix.dirname(file), `${specifier}.ts`)
+      const path = posix.join(posix.dirname(file), specifier!)
       if (path.startsWith('src/tools/cli/')) loaded.add(path)
     }
   }

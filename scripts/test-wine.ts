@@ -1,12 +1,12 @@
-// node scripts/test-wine.mjs [ARGUMENTS of scripts/test.mjs]
+// node scripts/test-wine.ts [ARGUMENTS of scripts/test.ts]
 // Runs tests with Windows Node under Wine. They are compiled on Linux, because the checkout has no esbuild for Windows.
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { openSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
-import { compile } from './test/compile.mjs'
-import { buildTap } from './test/run-tap.mjs'
-import { missingTool, toolEnvironment } from './test/tools.mjs'
+import { compile } from './test/compile.ts'
+import { buildTap } from './test/run-tap.ts'
+import { missingTool, toolEnvironment } from './test/tools.ts'
 
 const OUTPUT = 'build/wine-output.txt'
 
@@ -20,7 +20,7 @@ rmSync('.tap/plugins/node_modules/@tapjs/core', { force: true })
 // Windows Node cannot write to a Unix pipe, so `tail` relays its output from a file.
 const output = openSync(OUTPUT, 'w')
 const windowsNode = ['wine', 'node.exe'].map((name) => join(toolEnvironment.SAMSA_TEST_WINE, name))
-const args = ['scripts/test.mjs', '--no-compile', ...process.argv.slice(2)]
+const args = ['scripts/test.ts', '--no-compile', ...process.argv.slice(2)]
 const tests = spawn('sh', [...windowsNode, ...args], { stdio: ['ignore', output, output] })
 spawn('tail', ['--lines=+1', '--follow', `--pid=${tests.pid}`, OUTPUT], { stdio: 'inherit' })
 const [code] = await once(tests, 'exit')

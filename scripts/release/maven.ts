@@ -2,10 +2,10 @@
 import { createHash } from 'node:crypto'
 import { existsSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { ARTIFACTS, executableEntries } from './java.mjs'
-import { platforms } from './platforms.mjs'
-import { version } from './version.mjs'
-import { zip } from './zip.mjs'
+import { ARTIFACTS, executableEntries } from './java.ts'
+import { platforms } from './platforms.ts'
+import { version } from './version.ts'
+import { zip } from './zip.ts'
 
 const executableArtifact = (platform) => `samsa-executable-${platform}`
 const coordinates = (artifact) =>

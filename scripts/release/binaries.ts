@@ -13,8 +13,8 @@ import {
 } from 'node:fs'
 import { homedir } from 'node:os'
 import { basename, join } from 'node:path'
-import { inlineLibatomic } from './elf-libatomic.mjs'
-import { NODE_VERSION, platforms } from './platforms.mjs'
+import { inlineLibatomic } from './elf-libatomic.ts'
+import { NODE_VERSION, platforms } from './platforms.ts'
 
 const CACHE = process.env.SAMSA_RELEASE_CACHE ?? join(homedir(), '.cache/samsa-release')
 

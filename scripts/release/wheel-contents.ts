@@ -1,10 +1,10 @@
-// Usage: [SAMSA_WHEEL_PLATFORM=NAME] node scripts/release/wheel-contents.mjs FILE
+// Usage: [SAMSA_WHEEL_PLATFORM=NAME] node scripts/release/wheel-contents.ts FILE
 // Builds the executable (default: for this platform), and describes it in a JSON file for kits/python/hatch_build.py.
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { buildExecutable } from './cached-executable.mjs'
-import { commandName, platforms } from './platforms.mjs'
+import { buildExecutable } from './cached-executable.ts'
+import { commandName, platforms } from './platforms.ts'
 
 const platform = process.env.SAMSA_WHEEL_PLATFORM ?? `${process.platform}-${process.arch}`
 if (!Object.hasOwn(platforms, platform)) {

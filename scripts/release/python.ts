@@ -1,7 +1,7 @@
 import { execFileSync, spawnSync } from 'node:child_process'
 import { join } from 'node:path'
-import { platforms } from './platforms.mjs'
-import { pythonVersion } from './version.mjs'
+import { platforms } from './platforms.ts'
+import { pythonVersion } from './version.ts'
 
 export const wheelName = (version, platform) =>
   `samsa_kafka-${pythonVersion(version)}-py3-none-${platforms[platform].wheel}.whl`
@@ -25,7 +25,7 @@ export function makeWheel({ root, version, platform, out }) {
   if (status !== 0) {
     const cause = error ? 'Neither pip nor uv is available' : 'The build backend failed (see above)'
     console.warn(`${cause}, so the wheel is packed with minimal metadata`)
-    const script = join(import.meta.dirname, 'pack-wheel.mjs')
+    const script = join(import.meta.dirname, 'pack-wheel.ts')
     execFileSync(process.execPath, [script, platform, wheel], { stdio: 'inherit' })
   }
   return wheel

@@ -1,4 +1,4 @@
-// Prepares a test process: node --import ./scripts/test/setup.mjs test/PATH.test.ts
+// Prepares a test process: node --import ./scripts/test/setup.ts test/PATH.test.ts
 // If the entry point is a test's source, this compiles it and runs the result in the same process.
 import { realpathSync } from 'node:fs'
 import { registerHooks } from 'node:module'
@@ -8,10 +8,10 @@ import { isMainThread } from 'node:worker_threads'
 
 const [, entry] = process.argv
 if (isMainThread && entry?.endsWith('.test.ts')) {
-  const { compile, outputOf } = await import('./compile.mjs')
-  const { buildTap } = await import('./run-tap.mjs')
-  const { environmentOf, needsCommand, ownerOf } = await import('./selection.mjs')
-  const { describeMissingTool, missingTool } = await import('./tools.mjs')
+  const { compile, outputOf } = await import('./compile.ts')
+  const { buildTap } = await import('./run-tap.ts')
+  const { environmentOf, needsCommand, ownerOf } = await import('./selection.ts')
+  const { describeMissingTool, missingTool } = await import('./tools.ts')
   const source = realpathSync(entry)
   const file = outputOf(relative('.', source).replaceAll('\\', '/'))
   const part = ownerOf(file)
@@ -28,5 +28,5 @@ if (isMainThread && entry?.endsWith('.test.ts')) {
   registerHooks({
     resolve: (specifier, context, next) => next(specifier === from ? to : specifier, context),
   })
-  await import('./exact-strings.mjs')
+  await import('./exact-strings.ts')
 }

@@ -2,9 +2,9 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { basename, join, resolve, sep } from 'node:path'
 import { deflateRawSync, gzipSync } from 'node:zlib'
 import { build } from 'esbuild'
-import { listLabs } from './labs.mjs'
-import { noticesOf } from './notices.mjs'
-import { BROWSER_OPTIONS } from './page.mjs'
+import { listLabs } from './labs.ts'
+import { noticesOf } from './notices.ts'
+import { BROWSER_OPTIONS } from './page.ts'
 
 const WEB = 'src/tools/playground/web'
 /** The file from which the package and the executable serve the site. */

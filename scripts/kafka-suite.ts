@@ -1,6 +1,6 @@
 // npm run kafka-suite: runs Apache Kafka's integration tests. See test/compat/kafka-suite/README.md.
-import { compile } from './test/compile.mjs'
-import { missingTool, toolEnvironment } from './test/tools.mjs'
+import { compile } from './test/compile.ts'
+import { missingTool, toolEnvironment } from './test/tools.ts'
 
 try {
   const missing =

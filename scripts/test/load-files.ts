@@ -1,8 +1,8 @@
-// The body of the entry files that run-tap.mjs writes.
+// The body of the entry files that run-tap.ts writes.
 import { readFileSync, writeFileSync } from 'node:fs'
 import { pathToFileURL } from 'node:url'
 import t from 'tap'
-import './exact-strings.mjs'
+import './exact-strings.ts'
 
 const TICKS_PER_SECOND = 100
 

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { gzipSync } from 'node:zlib'
 import { build } from 'esbuild'
-import { listLabs } from './labs.mjs'
+import { listLabs } from './labs.ts'
 
 const SOURCES = 'src/tools/console/web'
 

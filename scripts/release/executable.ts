@@ -2,11 +2,11 @@ import { spawnSync } from 'node:child_process'
 import { chmodSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { brotliCompressSync, constants, gzipSync } from 'node:zlib'
-import { PLAYGROUND_ASSET } from '../build/playground-site.mjs'
-import { addonAssets, copyNode, nodeBinary } from './binaries.mjs'
-import { sign } from './macho-signature.mjs'
-import { removeSignature } from './pe-signature.mjs'
-import { platforms } from './platforms.mjs'
+import { PLAYGROUND_ASSET } from '../build/playground-site.ts'
+import { addonAssets, copyNode, nodeBinary } from './binaries.ts'
+import { sign } from './macho-signature.ts'
+import { removeSignature } from './pe-signature.ts'
+import { platforms } from './platforms.ts'
 
 /** With a small old space, the buffers of gzip and zstd cause frequent full garbage collections. */
 const V8_OPTIONS = ['--initial-old-space-size=128']

@@ -1,14 +1,16 @@
 // Builds the package: the library, the command, their source maps and the type declarations.
 import { spawnSync } from 'node:child_process'
-import { chmodSync, cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { chmodSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { buildCommand } from './command.mjs'
-import { buildLibrary } from './library.mjs'
+import { buildCommand } from './command.ts'
+import { buildLibrary } from './library.ts'
 import { NODE_TARGET } from './node-version.mjs'
-import { writeNotices } from './notices.mjs'
-import { bundlePage } from './page.mjs'
-import { writePlaygroundAsset } from './playground-site.mjs'
-import { bundleWorkers } from './worker.mjs'
+import { writeNotices } from './notices.ts'
+import { bundlePage } from './page.ts'
+import { writePlaygroundAsset } from './playground-site.ts'
+import { bundleWorkers } from './worker.ts'
+
+const RELATIVE_IMPORT = /((?:from|import\()\s*['"])(\.[^'"]+)\.ts(?=['"])/g
 
 /** Emits the declarations that are reachable from the public API. They describe `index.cjs`. */
 function buildTypes(root, dist) {
@@ -33,12 +35,14 @@ function buildTypes(root, dist) {
     if (reached.has(file)) return
     reached.add(file)
     const text = readFileSync(join(emitted, file), 'utf8')
-    for (const [, specifier] of text.matchAll(/(?:from|import\()\s*['"](\.[^'"]+)\.js['"]/g)) {
+    for (const [, , specifier] of text.matchAll(RELATIVE_IMPORT)) {
       visit(join(dirname(file), `${specifier}.d.ts`))
     }
+    mkdirSync(dirname(join(dist, 'types', file)), { recursive: true })
+    // Every compiler resolves the extension .js to a declaration file.
+    writeFileSync(join(dist, 'types', file), text.replace(RELATIVE_IMPORT, '$1$2.js'))
   }
   visit('index.d.ts')
-  for (const file of reached) cpSync(join(emitted, file), join(dist, 'types', file))
   writeFileSync(join(dist, 'types/package.json'), '{ "type": "commonjs" }\n')
   rmSync(emitted, { recursive: true })
 }

@@ -1,4 +1,4 @@
-// The parts of the test suite. tools.mjs defines the tools that they list.
+// The parts of the test suite. tools.ts defines the tools that they list.
 
 const apacheKafka = ['java', 'maven', 'kafka']
 const latestKafka = ['java', 'maven', 'latest kafka']

@@ -1,4 +1,4 @@
-// Usage: node scripts/release/smoke.mjs executable DIR | image NAME
+// Usage: node scripts/release/smoke.ts executable DIR | image NAME
 // Produces and consumes with every codec on a release artifact: this system's executable in DIR, or an
 // image. Only Node's own modules may be imported here, because the script runs without node_modules.
 import { strictEqual } from 'node:assert'
@@ -7,9 +7,9 @@ import { once } from 'node:events'
 import { chmodSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
-import { containerEngine } from './image.mjs'
-import { executableName } from './platforms.mjs'
-import { version } from './version.mjs'
+import { containerEngine } from './image.ts'
+import { executableName } from './platforms.ts'
+import { version } from './version.ts'
 
 const CODECS = ['gzip', 'snappy', 'lz4', 'zstd']
 const TIMEOUT_MS = 60_000
@@ -94,7 +94,7 @@ async function checkImage(image) {
 const CHECKS = { executable: checkExecutable, image: checkImage }
 const [product, location] = process.argv.slice(2)
 if (!Object.hasOwn(CHECKS, product) || location === undefined) {
-  console.error('Usage: node scripts/release/smoke.mjs executable DIR | image NAME')
+  console.error('Usage: node scripts/release/smoke.ts executable DIR | image NAME')
   process.exit(2)
 }
 await CHECKS[product](location)

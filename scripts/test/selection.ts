@@ -1,7 +1,7 @@
-// Maps compiled test files to the parts of scripts/test/parts.mjs.
+// Maps compiled test files to the parts of scripts/test/parts.ts.
 
-import { parts } from './parts.mjs'
-import { kafkaEnvironment, toolEnvironment } from './tools.mjs'
+import { parts } from './parts.ts'
+import { kafkaEnvironment, toolEnvironment } from './tools.ts'
 
 /** Tests that do not need the bundled CLI. */
 const IN_PROCESS = ['unit', 'integration', 'simulation', 'tidy', 'runner', 'compat/kafkajs']

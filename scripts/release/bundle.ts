@@ -2,19 +2,19 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { build } from 'esbuild'
 import { NODE_TARGET } from '../build/node-version.mjs'
-import { writeNotices } from '../build/notices.mjs'
-import { bundlePage } from '../build/page.mjs'
-import { bundleWorkers } from '../build/worker.mjs'
-import { ADDONS } from './binaries.mjs'
+import { writeNotices } from '../build/notices.ts'
+import { bundlePage } from '../build/page.ts'
+import { bundleWorkers } from '../build/worker.ts'
+import { ADDONS } from './binaries.ts'
 
 /** Keeps the executable from loading packages at run time. Its addons come from its assets. */
 const noPackages = {
   name: 'no-packages',
   setup({ onResolve }) {
     const path = join(import.meta.dirname, 'no-packages.ts')
-    onResolve({ filter: /\/runtime-require\.js$/ }, () => ({ path }))
+    onResolve({ filter: /\/runtime-require\.ts$/ }, () => ({ path }))
     const embedded = join(import.meta.dirname, '../../src/env/process/embedded-addon.ts')
-    onResolve({ filter: /\/native-addon\.js$/ }, () => ({ path: embedded }))
+    onResolve({ filter: /\/native-addon\.ts$/ }, () => ({ path: embedded }))
   },
 }
 

@@ -4,12 +4,12 @@ import { existsSync, readFileSync, rmSync } from 'node:fs'
 import { availableParallelism } from 'node:os'
 import { relative, resolve } from 'node:path'
 import { parseArgs } from 'node:util'
-import { compile, listFiles, outputOf } from './test/compile.mjs'
-import { COVERAGE, COVERAGE_DATA, reportCoverage } from './test/coverage.mjs'
-import { parts } from './test/parts.mjs'
-import { addCounts, formatCounts, noCounts } from './test/results.mjs'
-import { buildTap, formatTimes, runTap } from './test/run-tap.mjs'
-import { runQueue } from './test/schedule.mjs'
+import { compile, listFiles, outputOf } from './test/compile.ts'
+import { COVERAGE, COVERAGE_DATA, reportCoverage } from './test/coverage.ts'
+import { parts } from './test/parts.ts'
+import { addCounts, formatCounts, noCounts } from './test/results.ts'
+import { buildTap, formatTimes, runTap } from './test/run-tap.ts'
+import { runQueue } from './test/schedule.ts'
 import {
   environmentOf,
   isAmong,
@@ -17,8 +17,8 @@ import {
   ownerOf,
   runsNpm,
   selectFiles,
-} from './test/selection.mjs'
-import { describeMissingTool, missingTool } from './test/tools.mjs'
+} from './test/selection.ts'
+import { describeMissingTool, missingTool } from './test/tools.ts'
 
 /** Many short processes share few cores, so V8's background threads cost more than they save. */
 const SHORT_LIVED = [
@@ -190,12 +190,12 @@ const totals = noCounts()
 if (names.length === 0) {
   const assigned = new Set(parts.flatMap(filesOf))
   for (const file of testFiles.filter((file) => !assigned.has(file))) {
-    console.log(`not ok ${file} never runs: add it to a part in scripts/test/parts.mjs`)
+    console.log(`not ok ${file} never runs: add it to a part in scripts/test/parts.ts`)
     totals.failed++
   }
   for (const path of parts.flatMap(({ files }) => files)) {
     if (testFiles.some((file) => isAmong([path], file))) continue
-    console.log(`not ok scripts/test/parts.mjs lists ${path}, which matches no test file`)
+    console.log(`not ok scripts/test/parts.ts lists ${path}, which matches no test file`)
     totals.failed++
   }
 }

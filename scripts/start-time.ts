@@ -1,4 +1,4 @@
-// Usage: node scripts/start-time.mjs COMMAND... [-- ROUNDS]. Measures the wall-clock and CPU time from the start of
+// Usage: node scripts/start-time.ts COMMAND... [-- ROUNDS]. Measures the wall-clock and CPU time from the start of
 // `samsa` to its first response. CPU time depends little on other load. Linux only.
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'

@@ -2,8 +2,8 @@ import { spawnSync } from 'node:child_process'
 import { createHash } from 'node:crypto'
 import { cpSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { basename, join, relative, sep } from 'node:path'
-import { commandName } from './platforms.mjs'
-import { zip } from './zip.mjs'
+import { commandName } from './platforms.ts'
+import { zip } from './zip.ts'
 
 /** The Maven artifact of each folder in `kits`. */
 export const ARTIFACTS = { java: 'samsa-junit', spring: 'samsa-spring-kafka' }

@@ -3,7 +3,7 @@ import { spawn, spawnSync } from 'node:child_process'
 import { existsSync, readFileSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { join } from 'node:path'
-import { NODE_VERSION } from '../release/platforms.mjs'
+import { NODE_VERSION } from '../release/platforms.ts'
 
 const sudo = process.getuid?.() === 0 ? '' : 'sudo '
 const cache = join(homedir(), '.cache')

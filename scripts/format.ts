@@ -1,4 +1,4 @@
-// node scripts/format.mjs [PATH...]
+// node scripts/format.ts [PATH...]
 // Formats and lints the given paths, or by default the files that differ from the last commit.
 import { execFileSync, spawnSync } from 'node:child_process'
 

@@ -1,4 +1,4 @@
-// Usage: node scripts/release/publish.mjs --repository OWNER/NAME --tag TAG [--dry-run] DIR
+// Usage: node scripts/release/publish.ts --repository OWNER/NAME --tag TAG [--dry-run] DIR
 // Publishes the files in DIR with their checksums as a GitHub release, and the images in DIR/images as one
 // multi-platform package. It needs authenticated `gh` and `docker` commands, which --dry-run only prints.
 import { execFileSync } from 'node:child_process'
@@ -6,9 +6,9 @@ import { createHash } from 'node:crypto'
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join, posix } from 'node:path'
 import { parseArgs } from 'node:util'
-import { executableName, platforms } from './platforms.mjs'
-import { wheelName } from './python.mjs'
-import { releaseNotes, version } from './version.mjs'
+import { executableName, platforms } from './platforms.ts'
+import { wheelName } from './python.ts'
+import { releaseNotes, version } from './version.ts'
 
 /** Each has an archive `images/ARCHITECTURE.tar` with the image `samsa:ARCHITECTURE`. */
 const ARCHITECTURES = ['amd64', 'arm64']
@@ -38,7 +38,7 @@ const { values, positionals } = parseArgs({
 const { repository, tag } = values
 const [folder] = positionals
 if (repository === undefined || tag === undefined || positionals.length !== 1) {
-  console.error('Usage: publish.mjs --repository OWNER/NAME --tag TAG [--dry-run] DIR')
+  console.error('Usage: publish.ts --repository OWNER/NAME --tag TAG [--dry-run] DIR')
   process.exit(2)
 }
 const isPrerelease = version.includes('-')

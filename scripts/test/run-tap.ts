@@ -4,13 +4,13 @@ import { once } from 'node:events'
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { promisify } from 'node:util'
-import { addCounts, noCounts, Results } from './results.mjs'
-import { runQueue } from './schedule.mjs'
+import { addCounts, noCounts, Results } from './results.ts'
+import { runQueue } from './schedule.ts'
 
 const TAP = 'node_modules/tap/dist/esm/run.mjs'
 const SANDBOX = 'test/support/sandbox.sh'
 const BUILT_FROM = 'node_modules/.tap-plugins'
-const LOAD_FILES = new URL('load-files.mjs', import.meta.url).href
+const LOAD_FILES = new URL('load-files.ts', import.meta.url).href
 const NODE_FLAGS = ['--enable-source-maps', '--require=./scripts/test/preload.cjs']
 /** A test process reports its own timeout. It is killed this much later if it is blocked or does not exit. */
 const KILL_AFTER_SECONDS = 60
@@ -52,7 +52,7 @@ function writeEntries(folder, files, timeoutMs) {
 }
 
 function environmentWith(variables) {
-  // load-files.mjs sets the timeout.
+  // load-files.ts sets the timeout.
   const env = { ...process.env, ...variables, TAP_TIMEOUT: '0' }
   // The filter must also match the tests that load the files.
   env.TAP_GREP &&= env.TAP_GREP.replace(/^\/?/, '$&^build.test.|')

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto'
 import { readFileSync, writeFileSync } from 'node:fs'
-import { endOfCommands, LC_SEGMENT_64, loadCommands } from './macho-file.mjs'
+import { endOfCommands, LC_SEGMENT_64, loadCommands } from './macho-file.ts'
 
 /**
  * Ad-hoc signing of a 64-bit Mach-O file, like `codesign --sign -` but on any system. The signature

@@ -1,4 +1,4 @@
-// Usage: node scripts/release/pack-wheel.mjs PLATFORM FILE
+// Usage: node scripts/release/pack-wheel.ts PLATFORM FILE
 // Packs the Python kit without Python or a package index: for `npm run kit`, and for a release on a machine
 // that lacks them. All other builds use kits/python/pyproject.toml, and download its build backend.
 import { createHash } from 'node:crypto'
@@ -6,9 +6,9 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'n
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { zipSync } from 'fflate'
-import { buildExecutable } from './cached-executable.mjs'
-import { commandName, platforms } from './platforms.mjs'
-import { pythonVersion, version } from './version.mjs'
+import { buildExecutable } from './cached-executable.ts'
+import { commandName, platforms } from './platforms.ts'
+import { pythonVersion, version } from './version.ts'
 
 /** With this origin, the high half of a zip entry's attributes is its Unix mode. */
 const UNIX = 3

@@ -13,21 +13,21 @@ import {
 } from 'node:fs'
 import { resolve } from 'node:path'
 import { build } from 'esbuild'
-import { buildCommand } from '../build/command.mjs'
+import { buildCommand } from '../build/command.ts'
 import { NODE_TARGET } from '../build/node-version.mjs'
-import { bundlePage } from '../build/page.mjs'
-import { bundleWorkers } from '../build/worker.mjs'
+import { bundlePage } from '../build/page.ts'
+import { bundleWorkers } from '../build/worker.ts'
 
 /** Records the inputs that the contents of build/ were produced from. */
 const STATE = 'build/state.json'
 const BUILD_SCRIPTS = [
-  'scripts/test/compile.mjs',
-  'scripts/build/command.mjs',
+  'scripts/test/compile.ts',
+  'scripts/build/command.ts',
   'scripts/build/exit-on-old-node.mjs',
-  'scripts/build/labs.mjs',
+  'scripts/build/labs.ts',
   'scripts/build/node-version.mjs',
-  'scripts/build/page.mjs',
-  'scripts/build/worker.mjs',
+  'scripts/build/page.ts',
+  'scripts/build/worker.ts',
 ]
 
 /** Lists a folder recursively, except for node_modules. Paths use `/` on every platform. */
