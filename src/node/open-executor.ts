@@ -1,15 +1,13 @@
-import { moduleBase } from '../env/process/runtime-require.ts'
-import { type Executor, inlineExecutor } from '../env/threads/executor.ts'
-import { ThreadExecutor } from '../env/threads/thread-executor.ts'
+import type { Executor } from '../env/threads/executor.ts'
+import { openThreads } from '../env/threads/open-threads.ts'
 
 /** The bundled source of `worker.ts`. Defined by the build. */
-declare const SAMSA_WORKER: string
+declare const SAMSA_WORKER: string | undefined
 
-/** Creates a worker thread executor. Unbundled sources have no worker script and run jobs inline. */
+/** Creates the worker threads of a node. */
 export function openExecutor(): Executor {
-  try {
-    return new ThreadExecutor({ script: SAMSA_WORKER, base: moduleBase })
-  } catch {
-    return inlineExecutor
-  }
+  return openThreads({
+    source: 'node/worker.ts',
+    bundle: typeof SAMSA_WORKER === 'string' ? SAMSA_WORKER : undefined,
+  })
 }

@@ -1,6 +1,6 @@
 import { invariant } from './invariant.ts'
 
-/** Defined in the test build, which overwrites released buffers to expose any use after release. */
+/** Defined by the tests. Released buffers are then overwritten, to expose any use after release. */
 declare const SAMSA_POISONS: boolean | undefined
 const POISON = 0xdb
 

@@ -1,12 +1,10 @@
-import { moduleBase } from '../../env/process/runtime-require.ts'
 import {
   type Executor,
   ExecutorFullError,
-  inlineExecutor,
   type Job,
   JobTimeoutError,
 } from '../../env/threads/executor.ts'
-import { ThreadExecutor } from '../../env/threads/thread-executor.ts'
+import { openThreads } from '../../env/threads/open-threads.ts'
 import type { DataWork, DecodedText, DecodeOptions } from './decoding/data-job.ts'
 import type { EncodedValues, ValueWork } from './decoding/value-job.ts'
 import type { ExplainWork, Finding, Incompatibility, SchemaSource } from './format.ts'
@@ -17,7 +15,7 @@ import { TextCache } from './text-cache.ts'
 import type { PayloadProblem, PayloadWork, RecordNameWork } from './validation/jobs.ts'
 
 /** The bundled source of `worker.ts`, injected by the build. */
-declare const SAMSA_SCHEMA_WORKER: string
+declare const SAMSA_SCHEMA_WORKER: string | undefined
 
 // Workers know these jobs by name. The implementations are loaded here only if workers are
 // unavailable.
@@ -230,17 +228,11 @@ function lengthOf({ text = '', invalid = '', incompatibilities = [] }: FormatRes
   return lengths.reduce((sum, length) => sum + length, text.length + invalid.length)
 }
 
-/** Falls back to inline execution in unbundled sources, which have no worker script. */
 export function openExecutor(maxThreads = MAX_THREADS): Executor {
-  try {
-    const script = SAMSA_SCHEMA_WORKER
-    return new ThreadExecutor({
-      script,
-      base: moduleBase,
-      maxThreads,
-      maxJobMs: MAX_JOB_MS,
-    })
-  } catch {
-    return inlineExecutor
-  }
+  return openThreads({
+    source: 'tools/schema-registry/worker.ts',
+    bundle: typeof SAMSA_SCHEMA_WORKER === 'string' ? SAMSA_SCHEMA_WORKER : undefined,
+    maxThreads,
+    maxJobMs: MAX_JOB_MS,
+  })
 }

@@ -1,18 +1,22 @@
-import { moduleBase } from '../../../env/process/runtime-require.ts'
-import { type Executor, inlineExecutor, JobTimeoutError } from '../../../env/threads/executor.ts'
-import { ThreadExecutor } from '../../../env/threads/thread-executor.ts'
+import { JobTimeoutError } from '../../../env/threads/executor.ts'
+import { openThreads } from '../../../env/threads/open-threads.ts'
 import type { GeneratorSchema } from '../../record-io/generate/generator.ts'
 import { exampleJob, type SchemaExample } from './example-job.ts'
 
 /** The bundled source of `generator-worker.ts`. Defined by the build. */
-declare const SAMSA_GENERATOR_WORKER: string
+declare const SAMSA_GENERATOR_WORKER: string | undefined
 
 /** Includes loading the generator, and generating the value after it is compiled. */
 const MAX_JOB_MS = 15_000
 
 /** Generates examples in a worker thread, because compiling a schema cannot yield. The thread exits when it is idle. */
 export class ExampleGenerator {
-  readonly #executor = openExecutor()
+  readonly #executor = openThreads({
+    source: 'tools/console/schemas/generator-worker.ts',
+    bundle: typeof SAMSA_GENERATOR_WORKER === 'string' ? SAMSA_GENERATOR_WORKER : undefined,
+    maxThreads: 1,
+    maxJobMs: MAX_JOB_MS,
+  })
 
   async generate(schema: GeneratorSchema, nowMs: number): Promise<SchemaExample> {
     try {
@@ -21,15 +25,5 @@ export class ExampleGenerator {
       if (!(error instanceof JobTimeoutError)) throw error
       return { problem: `cannot generate values: ${error.message}` }
     }
-  }
-}
-
-/** Unbundled sources and the playground have no worker script, and run the job inline. */
-function openExecutor(): Executor {
-  try {
-    const script = SAMSA_GENERATOR_WORKER
-    return new ThreadExecutor({ script, base: moduleBase, maxThreads: 1, maxJobMs: MAX_JOB_MS })
-  } catch {
-    return inlineExecutor
   }
 }

@@ -1,8 +1,7 @@
 // Generates a seed's records for a running broker. Patterns and sets of keys cannot yield to the event loop.
 import { deserialize, serialize } from '../../../env/process/heap.ts'
-import { moduleBase } from '../../../env/process/runtime-require.ts'
-import type { Job } from '../../../env/threads/executor.ts'
-import { ThreadExecutor } from '../../../env/threads/thread-executor.ts'
+import { inlineExecutor, type Job } from '../../../env/threads/executor.ts'
+import { openThreads } from '../../../env/threads/open-threads.ts'
 import { WorkBudget } from '../../../env/time/scheduler.ts'
 import { once } from '../../../protocol/once.ts'
 import type { RecordSource, SourceRecord } from '../../record-io/read/record-source.ts'
@@ -11,7 +10,7 @@ import { type GeneratedTopic, generatedRecords } from './generated-records.ts'
 import type { TopicSeed } from './seed.ts'
 
 /** The bundled source of `console/schemas/generator-worker.ts`. Defined by the build. */
-declare const SAMSA_GENERATOR_WORKER: string
+declare const SAMSA_GENERATOR_WORKER: string | undefined
 
 /** Serialized chunks of records, which need no space on the heap. */
 interface PackedChunks {
@@ -31,13 +30,16 @@ export const generateJob: Job<
 }
 
 /** All brokers of a process share the threads, whose start takes much longer than a small seed. An idle one exits. */
-const executor = once(
-  () => new ThreadExecutor({ script: SAMSA_GENERATOR_WORKER, base: moduleBase }),
+const executor = once(() =>
+  openThreads({
+    source: 'tools/console/schemas/generator-worker.ts',
+    bundle: typeof SAMSA_GENERATOR_WORKER === 'string' ? SAMSA_GENERATOR_WORKER : undefined,
+  }),
 )
 
 export const generateInThread: typeof generatedRecords = async (topic, rows) => {
-  // Unbundled sources and the playground have no worker script.
-  if (typeof SAMSA_GENERATOR_WORKER === 'undefined') return generatedRecords(topic, rows)
+  // The playground has no threads, and cannot pack records.
+  if (executor() === inlineExecutor) return generatedRecords(topic, rows)
   const input = {
     topic: { ...topic, seed: cloneable(topic.seed) },
     rows: rows && (await pack(rows)),

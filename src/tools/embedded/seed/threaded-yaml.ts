@@ -1,21 +1,22 @@
 // Parses YAML for a running broker. The yaml package cannot yield to the event loop, so it runs in a worker thread.
-import { moduleBase } from '../../../env/process/runtime-require.ts'
-import { type Executor, inlineExecutor } from '../../../env/threads/executor.ts'
-import { ThreadExecutor } from '../../../env/threads/thread-executor.ts'
+import { openThreads } from '../../../env/threads/open-threads.ts'
 import { isArray, type Json, type JsonObject } from '../../../util/json.ts'
 import { parseDocument, YamlScalar } from '../../record-io/values/exact-records.ts'
 import { outlineParser, type YamlSeed } from './seed-yaml.ts'
 import { type PlacedScalar, yamlJob } from './yaml-job.ts'
 
 /** The bundled source of `worker.ts`. Defined by the build. */
-declare const SAMSA_SEED_WORKER: string
+declare const SAMSA_SEED_WORKER: string | undefined
 
 /** Finding the line of a mistake parses the text again, on this thread. A longer text gets only the path. */
 const MAX_OUTLINE_LENGTH = 128 * 1024
 
 /** Like `parseYaml`. */
 export async function parseYamlInThread(text: string): Promise<YamlSeed> {
-  const executor = openExecutor()
+  const executor = openThreads({
+    source: 'tools/embedded/seed/worker.ts',
+    bundle: typeof SAMSA_SEED_WORKER === 'string' ? SAMSA_SEED_WORKER : undefined,
+  })
   const converted = await executor.run(yamlJob, { text }).finally(() => executor.close())
   const json = await parseDocument(converted.jsonText)
   for (const scalar of converted.scalars) restoreScalar(json, scalar)
@@ -31,13 +32,4 @@ function restoreScalar(root: Json, { path, text, written }: PlacedScalar): void 
   const scalar = new YamlScalar(text, written)
   if (parent instanceof Map) parent.set(path.at(-1), scalar)
   else (parent as Json[])[Number(path.at(-1))] = scalar
-}
-
-/** Unbundled sources have no worker script, and run the job inline. */
-function openExecutor(): Executor {
-  try {
-    return new ThreadExecutor({ script: SAMSA_SEED_WORKER, base: moduleBase })
-  } catch {
-    return inlineExecutor
-  }
 }
