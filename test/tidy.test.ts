@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { dirname, join, normalize } from 'node:path/posix'
-import t from 'tap'
+import { t } from '#tap'
 
 const root = new URL('..', import.meta.url)
 

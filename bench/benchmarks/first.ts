@@ -27,10 +27,10 @@ const PROJECT = {
   'vitest.test.mjs': `test('start', ${measurement('await import')}, 60_000)`,
 }
 
-/** Installs the test runners of the part `runtimes` if necessary, and returns the folder of their commands. */
+/** Installs the test runners if necessary, and returns the folder of their commands. */
 export async function installRunners(): Promise<string> {
   const { missingTool, toolEnvironment } = await import(resolve('scripts/test/tools.ts'))
-  const missing = await missingTool({ tools: ['Bun, Deno, Yarn, Jest and Vitest'] }, true)
+  const missing = await missingTool(['js-runtimes'], true)
   if (missing !== undefined) throw new Error(`Failed to install ${missing}`)
   return join(toolEnvironment.SAMSA_TEST_RUNTIMES, 'node_modules/.bin')
 }

@@ -13,8 +13,8 @@ interface Client {
     | { readonly lock: string; readonly package: string }
     | { readonly requirements: string; readonly package: string }
     | { readonly goMod: string; readonly module: string }
-  /** The part in scripts/test/parts.ts that runs this client's tests. */
-  readonly part: string
+  /** The folder of this client's tests. */
+  readonly tests: string
   readonly run: string
 }
 
@@ -62,7 +62,7 @@ export async function compatibility(): Promise<string> {
   )
   const clients = JSON.parse(readFileSync('test/compat/clients.json', 'utf8')) as Client[]
   const rows = clients.map(
-    (client) => `| ${client.name} | ${versionOf(client)} | \`${client.part}\` | ${client.run} |`,
+    (client) => `| ${client.name} | ${versionOf(client)} | \`${client.tests}\` | ${client.run} |`,
   )
   return `# Compatibility
 
@@ -81,9 +81,9 @@ ${apis.join('\n')}
 
 ## Clients
 
-The tests run each client unmodified. \`npm test -- PART\` runs the tests of one client.
+The tests run each client unmodified. \`npm test -- FOLDER\` runs the tests of one client.
 
-| client | version | part | tested features |
+| client | version | folder | tested features |
 | --- | --- | --- | --- |
 ${rows.join('\n')}
 

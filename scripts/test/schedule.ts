@@ -2,8 +2,13 @@
  * Removes the items from `queue` and runs them, with a total weight of at most `capacity`. The first
  * item that fits starts next. An item that exceeds the capacity runs alone.
  */
-export async function runQueue(queue, capacity, run, weightOf = (_item) => 1) {
-  const running = new Set()
+export async function runQueue<Item>(
+  queue: Item[],
+  capacity: number,
+  run: (item: Item) => Promise<void>,
+  weightOf: (item: Item) => number,
+): Promise<void> {
+  const running = new Set<Promise<void>>()
   let load = 0
   while (queue.length > 0) {
     const index = queue.findIndex((item) => running.size === 0 || load + weightOf(item) <= capacity)
@@ -11,9 +16,9 @@ export async function runQueue(queue, capacity, run, weightOf = (_item) => 1) {
       await Promise.race(running)
       continue
     }
-    const [item] = queue.splice(index, 1)
+    const item = queue.splice(index, 1)[0]!
     load += weightOf(item)
-    const finished = run(item).then(() => {
+    const finished: Promise<void> = run(item).then(() => {
       load -= weightOf(item)
       running.delete(finished)
     })

@@ -1,62 +1,62 @@
-// Maps compiled test files to the parts of scripts/test/parts.ts.
+// Selects the test files of a run.
+import { existsSync } from 'node:fs'
+import { relative } from 'node:path'
+import type { TestFile, Tier } from './test-file.ts'
 
-import { parts } from './parts.ts'
-import { kafkaEnvironment, toolEnvironment } from './tools.ts'
+export const TENTHS = 10
+const DAY_MS = 86_400_000
 
-/** Tests that do not need the bundled CLI. */
-const IN_PROCESS = ['unit', 'integration', 'simulation', 'tidy', 'runner', 'compat/kafkajs']
-/** The exceptions in those folders. */
-const WITH_COMMAND = ['simulation/histories']
-/** Tests in which npm may contact its registry. */
-const WITH_NPM = [
-  'packaging',
-  'compat/platformatic',
-  'compat/security',
-  'docs/links',
-  'e2e/soak/action-install',
-]
-
-/** Checks whether a file is one of `paths` or inside one. Paths are relative to test/. */
-export const isAmong = (paths, file) =>
-  paths.some(
-    (path) => file.startsWith(`build/test/${path}/`) || file === `build/test/${path}.test.js`,
-  )
-
-export const needsCommand = (file) => !isAmong(IN_PROCESS, file) || isAmong(WITH_COMMAND, file)
-export const runsNpm = (file) => isAmong(WITH_NPM, file)
-
-/** Returns the length of the part's path that has the file, or 0. */
-function matchLength(part, file) {
-  const isPartsSpeed = file.endsWith('.slow.test.js') === (part.slow ?? false)
-  const matching = part.files.filter((path) => {
-    if (file === `build/test/${path}.test.js`) return true
-    return isPartsSpeed && file.startsWith(`build/test/${path}/`)
-  })
-  return Math.max(0, ...matching.map((path) => path.length))
+export interface Selection {
+  /** Files, folders and fragments of paths. */
+  readonly names: readonly string[]
+  readonly tiers: readonly Tier[]
+  /** Adds this tenth of the full tier, from 1 to 10. */
+  readonly tenth?: number | undefined
 }
 
-/** Returns the part with the longest path that has the file, if any. */
-function findOwner(file) {
-  let owner
-  let longest = 0
-  for (const part of parts) {
-    const length = matchLength(part, file)
-    if (length > longest) {
-      owner = part
-      longest = length
-    }
+/** Returns the tenth of a UTC day. Any ten consecutive days have all of them. */
+export const tenthOfDate = (date: Date): number =>
+  (Math.floor(date.getTime() / DAY_MS) % TENTHS) + 1
+
+/** Deals out the full tier from its heaviest file on, so that the tenths take similar times. */
+function filesOfTenth(files: readonly TestFile[], tenth: number): TestFile[] {
+  return files
+    .filter(({ tier }) => tier === 'full')
+    .toSorted((a, b) => b.weight - a.weight || b.timeoutSeconds - a.timeoutSeconds)
+    .filter((_, index) => index % TENTHS === tenth - 1)
+}
+
+function filesMatching(files: readonly TestFile[], name: string): TestFile[] {
+  const path = relative('.', name).replaceAll('\\', '/')
+  if (existsSync(name) && /^test($|\/)/.test(path)) {
+    return files.filter((file) => `${file.path}/`.startsWith(`${path}/`))
   }
-  return owner
+  return files.filter((file) => file.path.includes(name.replaceAll('\\', '/')))
 }
 
-/** Returns those of the compiled `files` that a part runs. */
-export function selectFiles(part, files) {
-  return part.files.flatMap((path) =>
-    files.filter((file) => isAmong([path], file) && findOwner(file) === part),
-  )
+/** A name alone selects a soak test only if it matches no other file, because those take hours. */
+function withoutSoak(matching: TestFile[]): TestFile[] {
+  const others = matching.filter(({ tier }) => tier !== 'soak')
+  return others.length > 0 ? others : matching
 }
 
-/** Returns the part that selects a file's tools. A new file without a part runs like a quick one. */
-export const ownerOf = (file) => findOwner(file) ?? parts.find(({ tier }) => tier === 'quick')
-
-export const environmentOf = (part) => ({ ...toolEnvironment, ...kafkaEnvironment(part) })
+/** @throws if a name selects no file */
+export function selectFiles(files: readonly TestFile[], selection: Selection): TestFile[] {
+  const { names, tiers, tenth } = selection
+  const ofTenth = tenth === undefined ? [] : filesOfTenth(files, tenth)
+  const isInTiers = (file: TestFile): boolean =>
+    tiers.includes(file.tier) || ofTenth.includes(file) || (tiers.includes('soak') && file.scales)
+  const hasTiers = tiers.length > 0 || tenth !== undefined
+  if (names.length === 0) {
+    return files.filter(hasTiers ? isInTiers : ({ tier }) => tier === 'quick')
+  }
+  const selected = names.flatMap((name) => {
+    const matching = filesMatching(files, name)
+    const found = hasTiers ? matching.filter(isInTiers) : withoutSoak(matching)
+    if (found.length > 0) return found
+    throw new Error(
+      `No test file${matching.length > 0 ? ' of these tiers' : ''} matches "${name}".`,
+    )
+  })
+  return files.filter((file) => selected.includes(file))
+}

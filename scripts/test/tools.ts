@@ -1,14 +1,18 @@
-// The external tools that the parts of the test suite need, and their installers.
+// The external tools that a test file can name in its `// @tools` line, and their installers.
 import { spawn, spawnSync } from 'node:child_process'
-import { existsSync, readFileSync } from 'node:fs'
+import { once } from 'node:events'
+import { existsSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { join } from 'node:path'
+import kafkaReleases from '../../test/support/apache-kafka/releases.json' with { type: 'json' }
 import { NODE_VERSION } from '../release/platforms.ts'
+
+/** Runs a command where every port is free. A file with the tool `sandbox` runs in it as a whole. */
+export const SANDBOX = 'test/support/sandbox.sh'
 
 const sudo = process.getuid?.() === 0 ? '' : 'sudo '
 const cache = join(homedir(), '.cache')
-const kafkaReleases = JSON.parse(readFileSync('test/support/apache-kafka/releases.json', 'utf8'))
-const kafkaHome = (release) => join(cache, `samsa-test-kafka-${release}`)
+const kafkaHome = (release: string): string => join(cache, `samsa-test-kafka-${release}`)
 const kafkaLegacyHome = process.env.KAFKA_LEGACY_HOME ?? join(cache, 'kafka-clients-0.9.0.1')
 const pythonHome = process.env.SAMSA_TEST_VENV ?? join(cache, 'samsa-test-python')
 const kafkaPythonHome =
@@ -19,7 +23,7 @@ const kafkaSuiteHome = process.env.SAMSA_TEST_KAFKA_SUITE ?? join(cache, 'samsa-
 const avroHome = process.env.SAMSA_TEST_AVRO ?? join(cache, 'apache-avro-1.12.2')
 const containersHome = process.env.SAMSA_TEST_CONTAINERS ?? join(cache, 'samsa-containers')
 const wineHome = process.env.SAMSA_TEST_WINE ?? join(cache, 'samsa-test-wine')
-const platformatic = 'test/compat/platformatic'
+const platformatic = 'test/compat/platformatic/client'
 const confluentNodeHome = process.env.SAMSA_TEST_CONFLUENT_NODE ?? join(cache, 'samsa-test-node')
 const registryPythonHome =
   process.env.SAMSA_TEST_REGISTRY_VENV ?? join(cache, 'samsa-test-registry-python')
@@ -37,11 +41,11 @@ const uvHome = join(cache, 'samsa-test-uv')
 const gradleHome = join(cache, 'samsa-test-gradle')
 const confluentNode = join(confluentNodeHome, 'node_modules/@confluentinc/kafka-javascript')
 
-const chromium =
-  {
-    darwin: '/Applications/Google Chrome.app/Contents/MacOS/Google Chrome',
-    win32: 'C:/Program Files/Google/Chrome/Application/chrome.exe',
-  }[process.platform] ?? '/usr/bin/chromium'
+const CHROMIUM_PATHS: Partial<Record<NodeJS.Platform, string>> = {
+  darwin: '/Applications/Google Chrome.app/Contents/MacOS/Google Chrome',
+  win32: 'C:/Program Files/Google/Chrome/Application/chrome.exe',
+}
+const chromium = CHROMIUM_PATHS[process.platform] ?? '/usr/bin/chromium'
 
 /** Environment variables that locate and configure the tools for the tests. */
 export const toolEnvironment = {
@@ -72,16 +76,59 @@ export const toolEnvironment = {
   MAVEN_OPTS: `-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -DargLine=-XX:TieredStopAtLevel=1 ${process.env.MAVEN_OPTS ?? ''}`,
 }
 
-/** Returns the variables that select a part's Apache Kafka release. */
-export function kafkaEnvironment(part) {
-  const release = kafkaReleases[part.tools?.includes('latest kafka') ? 'latest' : 'previous']
-  return { SAMSA_TEST_KAFKA: release, KAFKA_HOME: kafkaHome(release) }
+/** Returns the environment of a test process. Apache Kafka is the previous release, unless `latest-kafka` is named. */
+export function environmentFor(names: readonly ToolName[]): NodeJS.ProcessEnv {
+  const release = names.includes('latest-kafka') ? kafkaReleases.latest : kafkaReleases.previous
+  return {
+    ...toolEnvironment,
+    SAMSA_TEST_KAFKA: release,
+    KAFKA_HOME: kafkaHome(release),
+    // Node reads these certificates at every start, which can take longer than a command does.
+    ...(!names.includes('npm') && { NODE_EXTRA_CA_CERTS: undefined }),
+  }
 }
 
-const succeeds = (command) => spawnSync('bash', ['-c', command], { stdio: 'ignore' }).status === 0
+interface Tool {
+  /** The names of the tools that it needs in order to run. */
+  readonly needs?: readonly string[]
+  /** The names of the tools that its installation needs. */
+  readonly installer?: readonly string[]
+  readonly present: () => boolean
+  /** Shell commands. */
+  readonly install: readonly string[]
+}
+
+const succeeds = (command: string): boolean =>
+  spawnSync('bash', ['-c', command], { stdio: 'ignore' }).status === 0
+
+const aptInstall = (names: string): string[] => [
+  `${sudo}apt-get update -q`,
+  `${sudo}apt-get install -qy ${names}`,
+]
+
+/** A virtual environment with the packages of a requirements.txt. Its copy there makes a change install them again. */
+function pythonPackages(requirements: string, home: string): Tool {
+  const copy = join(home, requirements.replaceAll('/', '-'))
+  return {
+    installer: ['python'],
+    present: () => succeeds(`cmp '${requirements}' '${copy}'`),
+    install: [
+      `python3 -m venv '${home}'`,
+      `'${home}/bin/python' -m pip install -q -r ${requirements}`,
+      `cp ${requirements} '${copy}'`,
+    ],
+  }
+}
+
+const namespaces: Tool = {
+  present: () => succeeds(`${SANDBOX} true`),
+  install: aptInstall('iproute2 procps util-linux'),
+}
 
 /** The jars of a pom.xml. The file `done` is a copy of it, so that a change downloads them again. */
-const packages = (pom, home, flags = '') => ({
+const packages = (pom: string, home: string, flags = ''): Tool => ({
+  needs: ['java'],
+  installer: ['maven'],
   present: () => succeeds(`cmp '${pom}' '${home}/done'`),
   install: [
     `rm -f '${home}'/*.jar '${home}'/*.jsa`,
@@ -90,30 +137,29 @@ const packages = (pom, home, flags = '') => ({
   ],
 })
 
-const kafkaPackages = (release) =>
+const kafkaPackages = (release: string): Tool =>
   packages('test/support/apache-kafka/pom.xml', kafkaHome(release), `-Dkafka.version=${release}`)
 
-/** For each tool, a check that it is installed and the commands that install it. */
 const tools = {
+  // The tests use its registry.
+  npm: { present: () => true, install: [] },
   curl: {
     present: () => succeeds('curl --json x --version'),
-    install: [`${sudo}apt-get update -q`, `${sudo}apt-get install -qy curl`],
+    install: aptInstall('curl'),
   },
   make: {
     present: () => succeeds('command -v make'),
-    install: [`${sudo}apt-get update -q`, `${sudo}apt-get install -qy make`],
+    install: aptInstall('make'),
   },
   jq: {
     present: () => succeeds('command -v jq'),
-    install: [`${sudo}apt-get update -q`, `${sudo}apt-get install -qy jq`],
+    install: aptInstall('jq'),
   },
-  'network namespaces': {
-    present: () => succeeds('test/support/sandbox.sh true'),
-    install: [`${sudo}apt-get update -q`, `${sudo}apt-get install -qy iproute2 procps util-linux`],
-  },
+  namespaces,
+  sandbox: namespaces,
   kcat: {
     present: () => succeeds('command -v kcat'),
-    install: [`${sudo}apt-get update -q`, `${sudo}apt-get install -qy kcat`],
+    install: aptInstall('kcat'),
   },
   tshark: {
     present: () => succeeds('command -v tshark'),
@@ -122,7 +168,7 @@ const tools = {
       `${sudo}DEBIAN_FRONTEND=noninteractive apt-get install -qy --no-install-recommends tshark`,
     ],
   },
-  'Wine and Windows Node': {
+  wine: {
     present: () => existsSync(join(wineHome, `done-${NODE_VERSION}`)),
     install: [
       `${sudo}apt-get update -q`,
@@ -132,91 +178,42 @@ const tools = {
   },
   chromium: {
     present: () => existsSync(toolEnvironment.SAMSA_TEST_CHROMIUM),
-    install: [`${sudo}apt-get update -q`, `${sudo}apt-get install -qy chromium`],
+    install: aptInstall('chromium'),
   },
   firefox: {
     present: () => succeeds('command -v firefox-esr || command -v firefox'),
-    install: [
-      `${sudo}apt-get update -q`,
-      `${sudo}apt-get install -qy --no-install-recommends firefox-esr`,
-    ],
+    install: aptInstall('--no-install-recommends firefox-esr'),
   },
   java: {
     present: () => succeeds('command -v java'),
-    install: [`${sudo}apt-get update -q`, `${sudo}apt-get install -qy default-jre-headless`],
+    install: aptInstall('default-jre-headless'),
   },
   jdk: {
     present: () => succeeds('command -v javac'),
-    install: [`${sudo}apt-get update -q`, `${sudo}apt-get install -qy default-jdk-headless`],
+    install: aptInstall('default-jdk-headless'),
   },
   maven: {
-    present: () =>
-      succeeds('command -v mvn') ||
-      ['kafka', 'latest kafka', 'kafka-clients 0.9', 'kafka connect'].every((name) =>
-        tools[name].present(),
-      ),
-    install: [`${sudo}apt-get update -q`, `${sudo}apt-get install -qy maven`],
-  },
-  mvn: {
     present: () => succeeds('command -v mvn'),
-    install: [`${sudo}apt-get update -q`, `${sudo}apt-get install -qy maven`],
+    install: aptInstall('maven'),
   },
   kafka: kafkaPackages(kafkaReleases.previous),
-  'latest kafka': kafkaPackages(kafkaReleases.latest),
-  'kafka-clients 0.9': packages('test/compat/java-legacy/pom.xml', kafkaLegacyHome),
-  "Kafka's test jars": packages('test/compat/kafka-suite/pom.xml', kafkaSuiteHome),
-  'apache avro': packages('test/compat/avro/pom.xml', avroHome),
+  'latest-kafka': kafkaPackages(kafkaReleases.latest),
+  'kafka-clients-0.9': packages('test/compat/java-legacy/pom.xml', kafkaLegacyHome),
+  'kafka-test-jars': packages('test/compat/kafka-suite/pom.xml', kafkaSuiteHome),
+  avro: packages('test/compat/avro/pom.xml', avroHome),
   python: {
     present: () => succeeds('python3 -m venv --help'),
-    install: [`${sudo}apt-get update -q`, `${sudo}apt-get install -qy python3 python3-venv`],
+    install: aptInstall('python3 python3-venv'),
   },
-  'confluent-kafka': {
-    present: () => succeeds(`'${toolEnvironment.SAMSA_TEST_PYTHON}' -c 'import confluent_kafka'`),
-    install: [
-      `python3 -m venv '${pythonHome}'`,
-      `'${toolEnvironment.SAMSA_TEST_PYTHON}' -m pip install -q -r test/compat/confluent/requirements.txt`,
-    ],
-  },
-  aiokafka: {
-    present: () => succeeds(`'${toolEnvironment.SAMSA_TEST_PYTHON}' -c 'import aiokafka'`),
-    install: [
-      `python3 -m venv '${pythonHome}'`,
-      `'${toolEnvironment.SAMSA_TEST_PYTHON}' -m pip install -q -r test/compat/test-api/requirements.txt`,
-    ],
-  },
-  faust: {
-    present: () => succeeds(`'${toolEnvironment.SAMSA_TEST_FAUST}' -c 'import faust'`),
-    install: [
-      `python3 -m venv '${faustHome}'`,
-      `'${toolEnvironment.SAMSA_TEST_FAUST}' -m pip install -q -r test/compat/production/requirements.txt`,
-    ],
-  },
-  'kafka-python': {
-    present: () =>
-      succeeds(`'${toolEnvironment.SAMSA_TEST_KAFKA_PYTHON}' -c 'import kafka, snappy'`),
-    install: [
-      `python3 -m venv '${kafkaPythonHome}'`,
-      `'${toolEnvironment.SAMSA_TEST_KAFKA_PYTHON}' -m pip install -q -r test/compat/kafka-python/requirements.txt`,
-    ],
-  },
-  protoc: {
-    present: () => succeeds(`'${toolEnvironment.SAMSA_TEST_PROTOC}' -c 'import grpc_tools'`),
-    install: [
-      `python3 -m venv '${protocHome}'`,
-      `'${toolEnvironment.SAMSA_TEST_PROTOC}' -m pip install -q -r test/compat/protoc/requirements.txt`,
-    ],
-  },
-  'fastavro and protobuf': {
-    present: () =>
-      succeeds(`'${toolEnvironment.SAMSA_TEST_SERIALIZERS}' -c 'import fastavro, google.protobuf'`),
-    install: [
-      `python3 -m venv '${serializersHome}'`,
-      `'${toolEnvironment.SAMSA_TEST_SERIALIZERS}' -m pip install -q -r test/compat/random-records/requirements.txt`,
-    ],
-  },
-  'kafka connect': packages('test/compat/connect/pom.xml', connectHome),
-  'Spring Boot': packages('test/compat/client-settings/pom.xml', join(frameworksHome, 'java')),
-  NestJS: {
+  'confluent-kafka': pythonPackages('test/compat/confluent/requirements.txt', pythonHome),
+  aiokafka: pythonPackages('test/compat/test-api/requirements.txt', pythonHome),
+  faust: pythonPackages('test/compat/production/requirements.txt', faustHome),
+  'kafka-python': pythonPackages('test/compat/kafka-python/requirements.txt', kafkaPythonHome),
+  protoc: pythonPackages('test/compat/protoc/requirements.txt', protocHome),
+  'python-codecs': pythonPackages('test/compat/random-records/requirements.txt', serializersHome),
+  'kafka-connect': packages('test/compat/connect/pom.xml', connectHome),
+  'spring-boot': packages('test/compat/client-settings/pom.xml', join(frameworksHome, 'java')),
+  nestjs: {
     present: () => existsSync(join(frameworksHome, 'node/package/index.d.ts')),
     // Only its type declarations are read.
     install: [
@@ -226,24 +223,20 @@ const tools = {
   },
   cargo: {
     present: () => succeeds('cargo --version && command -v c++ && command -v make'),
-    install: [`${sudo}apt-get update -q`, `${sudo}apt-get install -qy cargo g++ make`],
+    install: aptInstall('cargo g++ make'),
   },
   go: {
     // Older releases cannot read go.mod. These download the toolchain that it requires.
     present: () => succeeds(`go version | grep -Eq 'go(1\\.(2[4-9]|[3-9][0-9])|[2-9])'`),
-    install: [`${sudo}apt-get update -q`, `${sudo}apt-get install -qy golang-go`],
+    install: aptInstall('golang-go'),
   },
-  'Ruff and mypy': {
-    present: () =>
-      succeeds(`cmp test/packaging/kits/linters/requirements.txt '${lintersHome}/python/done'`),
-    install: [
-      `python3 -m venv '${lintersHome}/python'`,
-      `'${lintersHome}/python/bin/pip' install -q --no-compile -r test/packaging/kits/linters/requirements.txt`,
-      `cp test/packaging/kits/linters/requirements.txt '${lintersHome}/python/done'`,
-    ],
-  },
+  'python-linters': pythonPackages(
+    'test/packaging/kits/linters/requirements.txt',
+    join(lintersHome, 'python'),
+  ),
   checkstyle: packages('test/packaging/kits/linters/pom.xml', join(lintersHome, 'java')),
   uv: {
+    installer: ['python'],
     present: () => existsSync(join(uvHome, 'bin/uv')) || succeeds('command -v uv'),
     install: [`python3 -m venv '${uvHome}'`, `'${uvHome}/bin/pip' install -q uv==0.14.0`],
   },
@@ -256,32 +249,29 @@ const tools = {
   },
   zsh: {
     present: () => succeeds('command -v zsh'),
-    install: [`${sudo}apt-get update -q`, `${sudo}apt-get install -qy zsh`],
+    install: aptInstall('zsh'),
   },
   fish: {
     present: () => succeeds('command -v fish'),
-    install: [`${sudo}apt-get update -q`, `${sudo}apt-get install -qy fish`],
+    install: aptInstall('fish'),
   },
-  'qemu for arm64': {
+  'qemu-arm64': {
     present: () =>
       succeeds(
         'qemu-aarch64 -L /usr/aarch64-linux-gnu --version && test -e /usr/aarch64-linux-gnu/lib/libstdc++.so.6',
       ),
-    install: [
-      `${sudo}apt-get update -q`,
-      `${sudo}apt-get install -qy qemu-user libc6-arm64-cross libstdc++6-arm64-cross`,
-    ],
+    install: aptInstall('qemu-user libc6-arm64-cross libstdc++6-arm64-cross'),
   },
   containers: {
     present: () => existsSync(join(containersHome, 'done')) || succeeds('docker info'),
     install: [`bash test/packaging/containers/setup '${containersHome}'`],
   },
-  '@confluentinc/kafka-javascript': {
+  'confluent-javascript': {
     present: () => succeeds(`'${process.execPath}' -e "require('${confluentNode}')"`),
     // Its binary is downloaded from GitHub, or built if GitHub is unreachable.
     install: [
       `mkdir -p '${confluentNodeHome}'`,
-      `cp test/compat/confluent-node/package*.json '${confluentNodeHome}'`,
+      `cp test/compat/confluent-node/packages/package*.json '${confluentNodeHome}'`,
       `npm ci --prefix '${confluentNodeHome}' --ignore-scripts --no-audit --no-fund`,
       `cd '${confluentNode}' && npx node-pre-gyp install || (` +
         `${sudo}apt-get update -q && ` +
@@ -291,46 +281,36 @@ const tools = {
         'npx node-pre-gyp install --build-from-source)',
     ],
   },
-  "confluent-kafka's serialisers": {
-    present: () =>
-      succeeds(`'${toolEnvironment.SAMSA_TEST_REGISTRY_PYTHON}' -c 'import fastavro, celpy'`),
-    install: [
-      `python3 -m venv '${registryPythonHome}'`,
-      `'${toolEnvironment.SAMSA_TEST_REGISTRY_PYTHON}' -m pip install -q -r test/compat/schema-registry/python/requirements.txt`,
-    ],
-  },
-  "Node's clients of schema registries": {
+  'confluent-serializers': pythonPackages(
+    'test/compat/schema-registry/python/requirements.txt',
+    registryPythonHome,
+  ),
+  'node-registry-clients': {
     present: () => existsSync(join(registryNodeHome, 'done')),
     install: [
       `mkdir -p '${registryNodeHome}'`,
-      `cp test/compat/schema-registry/node/package*.json '${registryNodeHome}'`,
+      `cp test/compat/schema-registry/node/packages/package*.json '${registryNodeHome}'`,
       `npm ci --prefix '${registryNodeHome}' --ignore-scripts --no-audit --no-fund`,
       `touch '${registryNodeHome}/done'`,
     ],
   },
-  "Confluent's Java client": packages(
-    'test/compat/schema-registry/java/pom.xml',
-    confluentJavaHome,
-  ),
-  'MSK IAM for Java': packages('test/compat/msk-iam/pom.xml', join(mskIamHome, 'java')),
-  'MSK IAM for Node': {
-    present: () => succeeds(`cmp test/compat/msk-iam/package-lock.json '${mskIamHome}/node/done'`),
+  'confluent-java': packages('test/compat/schema-registry/java/pom.xml', confluentJavaHome),
+  'msk-iam-java': packages('test/compat/msk-iam/pom.xml', join(mskIamHome, 'java')),
+  'msk-iam-node': {
+    present: () =>
+      succeeds(`cmp test/compat/msk-iam/packages/package-lock.json '${mskIamHome}/node/done'`),
     install: [
       `mkdir -p '${mskIamHome}/node'`,
-      `cp test/compat/msk-iam/package*.json '${mskIamHome}/node'`,
+      `cp test/compat/msk-iam/packages/package*.json '${mskIamHome}/node'`,
       `npm ci --prefix '${mskIamHome}/node' --ignore-scripts --no-audit --no-fund`,
-      `cp test/compat/msk-iam/package-lock.json '${mskIamHome}/node/done'`,
+      `cp test/compat/msk-iam/packages/package-lock.json '${mskIamHome}/node/done'`,
     ],
   },
-  'MSK IAM for Python': {
-    present: () => succeeds(`cmp test/compat/msk-iam/requirements.txt '${mskIamHome}/python/done'`),
-    install: [
-      `python3 -m venv '${mskIamHome}/python'`,
-      `'${mskIamHome}/python/bin/pip' install -q -r test/compat/msk-iam/requirements.txt`,
-      `cp test/compat/msk-iam/requirements.txt '${mskIamHome}/python/done'`,
-    ],
-  },
-  'Bun, Deno, Yarn, Jest and Vitest': {
+  'msk-iam-python': pythonPackages(
+    'test/compat/msk-iam/requirements.txt',
+    join(mskIamHome, 'python'),
+  ),
+  'js-runtimes': {
     present: () =>
       succeeds(`cmp test/packaging/runtimes/tools/package-lock.json '${runtimesHome}/done'`),
     install: [
@@ -343,49 +323,67 @@ const tools = {
       `cp test/packaging/runtimes/tools/package-lock.json '${runtimesHome}/done'`,
     ],
   },
-  '@platformatic/kafka': {
+  platformatic: {
     present: () => existsSync(join(platformatic, 'node_modules/@platformatic/kafka')),
     install: [`npm ci --prefix ${platformatic} --no-audit --no-fund`],
   },
+} satisfies Record<string, Tool>
+
+export type ToolName = keyof typeof tools
+
+export const TOOL_NAMES = Object.keys(tools).sort()
+
+export const isToolName = (name: string): name is ToolName => Object.hasOwn(tools, name)
+
+const toolOf = (name: string): Tool => tools[name as ToolName]
+
+/** The results of the checks. Many files share a tool, and a check can take a second. */
+const presence = new Map<string, boolean>()
+
+/** Checks a tool and those that it needs. */
+export function isInstalled(name: string): boolean {
+  const { needs = [], present } = toolOf(name)
+  return needs.every(isInstalled) && presence.getOrInsertComputed(name, present)
 }
 
-/** Runs an installation command and returns its exit code. */
-const install = (command) =>
-  new Promise((resolve) => {
+/** Whether each installation command has succeeded. Several tools share one, such as `apt-get update`. */
+const outcomes = new Map<string, boolean>()
+
+async function runOnce(name: string, command: string): Promise<boolean> {
+  if (!outcomes.has(command)) {
+    console.log(`# ${name}: ${command}`)
     const child = spawn('bash', ['-c', command], { stdio: ['ignore', 'inherit', 'inherit'] })
-    child.on('close', resolve)
-  })
-
-/** Tools that were found. Many parts share them, and a check can take a second. */
-const found = new Set()
-
-function isPresent(name) {
-  if (!found.has(name) && tools[name].present()) found.add(name)
-  return found.has(name)
+    const [code] = await once(child, 'close')
+    outcomes.set(command, code === 0)
+  }
+  return outcomes.get(command)!
 }
 
-/** Commands that have succeeded. Several tools share one, such as `apt-get update`. */
-const completed = new Set()
+async function install(name: string): Promise<boolean> {
+  const { needs = [], installer = [], install: commands } = toolOf(name)
+  if ((await missingTool(needs, true)) !== undefined) return false
+  if (isInstalled(name)) return true
+  if ((await missingTool(installer, true)) !== undefined) return false
+  const needsApt = commands.some((command) => command.startsWith(`${sudo}apt-get`))
+  if (needsApt && !succeeds('command -v apt-get')) return false
+  for (const command of commands) {
+    if (!(await runOnce(name, command))) return false
+  }
+  presence.delete(name)
+  return isInstalled(name)
+}
 
 /**
- * Returns the name of the first tool of a part that is missing, after trying to install it if
- * `mayInstall` is set. Calls must not overlap, because package managers hold locks.
+ * Returns the first tool that is missing, after trying to install it if `mayInstall` is set.
+ * Calls must not overlap, because package managers hold locks.
  */
-export async function missingTool(part, mayInstall) {
-  for (const name of part.tools ?? []) {
-    if (isPresent(name)) continue
-    const needsApt = tools[name].install.some((command) => command.startsWith(`${sudo}apt-get`))
-    if (!mayInstall || (needsApt && !succeeds('command -v apt-get'))) return name
-    for (const command of tools[name].install) {
-      if (completed.has(command)) continue
-      console.log(`# ${name}: ${command}`)
-      if ((await install(command)) !== 0) return name
-      completed.add(command)
-    }
-    if (!isPresent(name)) return name
+export async function missingTool(
+  names: readonly string[],
+  mayInstall: boolean,
+): Promise<string | undefined> {
+  for (const name of names) {
+    if (isInstalled(name)) continue
+    if (!mayInstall || !(await install(name))) return name
   }
   return undefined
 }
-
-export const describeMissingTool = ({ name }, tool) =>
-  `${name}: ${tool} is missing. Install it with npm test -- --install ${name}`

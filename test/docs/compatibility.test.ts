@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs'
-import t from 'tap'
+import { t } from '#tap'
 import { withCommandTables } from '../../scripts/docs/commands.ts'
 import { compatibility } from '../../scripts/docs/compatibility.ts'
 import { kafkaSuiteHeadline } from '../../scripts/docs/kafka-suite.ts'

@@ -1,5 +1,5 @@
 import { readdirSync, readFileSync } from 'node:fs'
-import t from 'tap'
+import { t } from '#tap'
 import { protocolPages } from '../../scripts/docs/protocol-pages/pages.ts'
 
 t.test('docs/protocol is up to date (npm run protocol)', async (t) => {

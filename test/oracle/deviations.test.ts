@@ -1,6 +1,6 @@
 // Tests the comparison itself: marking an exchange as a deviation must not exempt it from checking, and
 // equal responses must still have the errors that their step expects.
-import t from 'tap'
+import { t } from '#tap'
 import { ErrorCode } from '../../src/protocol/errors.ts'
 import { type Exchange, Session } from '../support/requests/session.ts'
 import type { RequestOutcome } from '../support/wire-client.ts'

@@ -1,4 +1,4 @@
-import type t from 'tap'
+import type { t } from '#tap'
 
 type Test = Pick<typeof t, 'currentAssert' | 'fail' | 'match'>
 

@@ -1,4 +1,4 @@
-import type { Test } from 'tap'
+import type { Test } from '#tap'
 import { runCommand } from '../../src/tools/cli/run.ts'
 import { temporaryDirectory } from './teardown.ts'
 

@@ -1,5 +1,5 @@
 import kafkajs from 'kafkajs'
-import type { Test } from 'tap'
+import type { Test } from '#tap'
 import { safeDisconnect } from './clients/kafkajs.ts'
 import type { Teardown } from './teardown.ts'
 import { until } from './until.ts'

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises'
-import type { Test } from 'tap'
+import type { Test } from '#tap'
 import { runCommand } from '../../src/tools/cli/run.ts'
 import { until } from './until.ts'
 

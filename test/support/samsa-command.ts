@@ -1,13 +1,15 @@
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { fileURLToPath } from 'node:url'
-import './needs-build.ts'
+import { join } from 'node:path'
+import { buildForTests, COMMAND_FOLDER } from '../../scripts/test/test-build.ts'
 import { isWindows } from './platform.ts'
 import type { Teardown } from './teardown.ts'
 import { until } from './until.ts'
 import { WireClient } from './wire-client.ts'
 
-export const MAIN = fileURLToPath(new URL('../../command/cli.cjs', import.meta.url))
+await buildForTests()
+
+export const MAIN = join(COMMAND_FOLDER, 'cli.cjs')
 const READY = /^samsa is ready at (\S+):(\d+),/m
 
 /** The exit codes after {@link Samsa.kill}. */

@@ -23,5 +23,6 @@ rm -f /etc/hosts /etc/resolv.conf /etc/kafka
 } > /etc/hosts
 
 # This shell stays as process 1, which reaps the orphans.
+export SAMSA_TEST_SANDBOX=1
 "$@"
 exit

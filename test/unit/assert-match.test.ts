@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { assertMatch } from '../support/assert-match.ts'
 
 /** Returns whether assertMatch leaves the comparison to tap, instead of failing it. */

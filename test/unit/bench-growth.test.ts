@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs'
-import t from 'tap'
+import { t } from '#tap'
 import { CASES, rowNames } from '../../bench/benchmarks/growth/cases.ts'
 import { EXCLUSIONS } from '../../bench/benchmarks/growth/exclusions.ts'
 import { TOOL_NAMES } from '../../src/tools/cli/kafka-tools/run.ts'

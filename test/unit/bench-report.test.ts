@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { Report, rounded } from '../../bench/support/report.ts'
 
 t.test('rounding removes only the zeros after the decimal point', async (t) => {

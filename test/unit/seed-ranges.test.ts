@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { type SeedPlan, selectSeeds } from '../support/seed-ranges.ts'
 
 const PLAN: SeedPlan = {

@@ -10,7 +10,7 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 
 /**
- * Scenarios for test/compat/faults/java.test.ts, which injects faults by client id. Each reports its completed steps
+ * Scenarios for test/compat/faults/java.full.test.ts, which injects faults by client id. Each reports its completed steps
  * and the exception that stopped it.
  */
 final class Faults {

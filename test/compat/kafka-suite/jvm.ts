@@ -43,7 +43,7 @@ export const CACHE = process.env.SAMSA_TEST_KAFKA_SUITE!
 
 const JARS = join(CACHE, '*')
 const TEST_JAR = /^kafka(_2\.13|-tools|-server|-storage|-\w+-integration-tests)-[\d.]+-test\.jar$/
-const NODE_HOST = fileURLToPath(new URL('node-host.js', import.meta.url))
+const NODE_HOST = fileURLToPath(new URL('node-host.ts', import.meta.url))
 /** The tests mostly wait, so the optimizing compiler and a parallel collector cost more than they save. */
 const JVM_FLAGS = ['-XX:TieredStopAtLevel=1', '-XX:ReservedCodeCacheSize=256m', '-XX:+UseSerialGC']
 /** Verifying the SASL tests would load the libraries of a Kerberos server, which they do not use. */

@@ -1,6 +1,7 @@
 // Runs many nodes in one process, which saves the CPU time of starting and warming up Node for each.
 // It prints its port. A connection sends the tab-separated arguments of `samsa start` in one line, and
 // receives the node's output. The end of its input stops the node, which then closes the connection.
+import '../../support/poisons.ts'
 import { once } from 'node:events'
 import { type AddressInfo, createServer, type Socket } from 'node:net'
 import { createInterface } from 'node:readline'

@@ -1,5 +1,5 @@
 import kafkajs from 'kafkajs'
-import t from 'tap'
+import { t } from '#tap'
 import { assertMatch } from '../../support/assert-match.ts'
 import { bootstrapFor } from '../../support/bootstrap.ts'
 import {

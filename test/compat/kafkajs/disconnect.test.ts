@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { run } from '../../support/run.ts'
 
 const moduleUrl = (path: string) => JSON.stringify(new URL(path, import.meta.url))
@@ -6,8 +6,8 @@ const moduleUrl = (path: string) => JSON.stringify(new URL(path, import.meta.url
 t.test('a test process exits if its consumer crashes after disconnectPermanently()', async (t) => {
   const script = `
     import kafkajs from 'kafkajs'
-    import { startBroker } from ${moduleUrl('../../../src/index.js')}
-    import { disconnectPermanently } from ${moduleUrl('../../support/clients/kafkajs.js')}
+    import { startBroker } from ${moduleUrl('../../../src/index.ts')}
+    import { disconnectPermanently } from ${moduleUrl('../../support/clients/kafkajs.ts')}
     const broker = await startBroker()
     const retry = { retries: 1, initialRetryTime: 10 }
     const kafka = new kafkajs.Kafka({ brokers: [broker.bootstrapServers], logLevel: 0, retry })

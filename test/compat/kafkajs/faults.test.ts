@@ -1,5 +1,5 @@
 import { createRequire } from 'node:module'
-import t from 'tap'
+import { t } from '#tap'
 import { ApiKey, type ApiName } from '../../../src/protocol/api-keys.ts'
 import { apis } from '../../../src/protocol/apis.ts'
 import { ResponseHeader, responseHeaderVersion } from '../../../src/protocol/codec/headers.ts'

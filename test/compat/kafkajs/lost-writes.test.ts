@@ -1,7 +1,7 @@
 // The two bugs of kafkajs 2.2.4 that lose acknowledged records, and the workarounds of the manual.
 
 import { Kafka, logLevel } from 'kafkajs'
-import t from 'tap'
+import { t } from '#tap'
 import { type RunningBrokers, startBroker, startCluster } from '../../../src/index.ts'
 import { producerOf } from '../../support/clients/kafkajs.ts'
 import { until } from '../../support/until.ts'

@@ -1,5 +1,5 @@
 import kafkajs from 'kafkajs'
-import t, { type Test } from 'tap'
+import { type Test, t } from '#tap'
 import { startBroker } from '../../../src/index.ts'
 import { runCommand } from '../../../src/tools/cli/run.ts'
 import { assertMatch } from '../../support/assert-match.ts'

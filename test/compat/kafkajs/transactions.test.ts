@@ -1,5 +1,5 @@
 import type { Consumer } from 'kafkajs'
-import t from 'tap'
+import { t } from '#tap'
 import { bootstrapFor } from '../../support/bootstrap.ts'
 import { clientOf, errorOf, producerOf, topicOf, unique } from '../../support/clients/kafkajs.ts'
 import type { Teardown } from '../../support/teardown.ts'

@@ -14,7 +14,7 @@ import {
   type ProducerConfig,
   type ProducerRecord,
 } from 'kafkajs'
-import type { Test } from 'tap'
+import type { Test } from '#tap'
 import { type BrokerOptions, type RunningBrokers, startBroker } from '../../../src/index.ts'
 import type { Diagnosis } from '../../../src/tools/diagnostics/diagnosis/report/diagnose.ts'
 import type { Problem } from '../../../src/tools/diagnostics/diagnosis/report/problems.ts'

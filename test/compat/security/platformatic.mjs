@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { runAllCases } from './logins.mjs'
 
-const { Consumer, Producer } = createRequire(`${process.cwd()}/test/compat/platformatic/`)(
+const { Consumer, Producer } = createRequire(`${process.cwd()}/test/compat/platformatic/client/`)(
   '@platformatic/kafka',
 )
 

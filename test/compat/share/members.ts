@@ -1,6 +1,6 @@
 import type { ChildProcess } from 'node:child_process'
 import { createInterface } from 'node:readline'
-import type { Test } from 'tap'
+import type { Test } from '#tap'
 import { startJava } from '../../support/clients/java.ts'
 import type { Teardown } from '../../support/teardown.ts'
 import { until } from '../../support/until.ts'

@@ -1,4 +1,4 @@
-import type { Test } from 'tap'
+import type { Test } from '#tap'
 import { seededRandom } from '../../../src/env/random.ts'
 import { Samsa } from '../../support/samsa-command.ts'
 import { temporaryDirectory } from '../../support/teardown.ts'

@@ -1,7 +1,7 @@
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import type { Test } from 'tap'
+import type { Test } from '#tap'
 import { assertInvariant } from '../../support/broken-invariant.ts'
 import { Cluster } from '../../support/chaos/cluster.ts'
 import { Timeline } from '../../support/chaos/timeline.ts'

@@ -54,7 +54,7 @@ use() {
 }
 
 broker() { serve '^samsa is ready' "samsa start ${*@Q}"; }
-client() { serve '^ready' "node '$ROOT/build/test/docs/commands/clients.js' $*"; }
+client() { serve '^ready' "node '$ROOT/test/docs/commands/clients.ts' $*"; }
 cluster_id() { sed -n 's/^cluster.id=//p' "$1/meta.properties"; }
 
 # Starts a broker, unless the example has started one.
@@ -128,7 +128,7 @@ voter_and_observer() {
 
 # The user's programs have a bug, so an exploration ends at its first finding, with exit code 1.
 write_programs() {
-  local test="node '$ROOT/build/test/docs/commands/fragile-test.js'"
+  local test="node '$ROOT/test/docs/commands/fragile-test.ts'"
   expected=1
   # A client that gives up immediately keeps a complete exploration short, and makes it inconclusive.
   [[ $1 != *--keep-going* ]] || { test+=' --no-retries'; expected=3; }

@@ -1,4 +1,4 @@
-import type { Test } from 'tap'
+import type { Test } from '#tap'
 import { startCluster } from '../../../src/index.ts'
 import { SEED, Workspace } from './workspace.ts'
 

@@ -1,6 +1,6 @@
 import fs from 'node:fs'
 import { join } from 'node:path'
-import type { Test } from 'tap'
+import type { Test } from '#tap'
 import { Samsa, samsa } from '../../support/samsa-command.ts'
 import { temporaryDirectory } from '../../support/teardown.ts'
 import { until } from '../../support/until.ts'

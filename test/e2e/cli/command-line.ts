@@ -10,7 +10,7 @@ export interface CommandResult {
   readonly stderr: string
 }
 
-const REPEATER = fileURLToPath(new URL('./repeater.js', import.meta.url))
+const REPEATER = fileURLToPath(new URL('./repeater.ts', import.meta.url))
 
 /**
  * Runs many commands, one after the other, in one process, because starting a process costs more than most

@@ -1,7 +1,7 @@
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:net'
 import { join } from 'node:path'
-import t from 'tap'
+import { t } from '#tap'
 import { NodeDisk } from '../../../src/env/disk/node-disk.ts'
 import { bootstrapRecords } from '../../../src/metadata/bootstrap.ts'
 import { encodeRecord } from '../../../src/metadata/record.ts'

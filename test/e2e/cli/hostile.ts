@@ -1,7 +1,7 @@
 import { once } from 'node:events'
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { connect, type Socket } from 'node:net'
-import type { Test } from 'tap'
+import type { Test } from '#tap'
 import { ApiKey } from '../../../src/protocol/api-keys.ts'
 import { RequestHeader, requestHeaderVersion } from '../../../src/protocol/codec/headers.ts'
 import { encode } from '../../../src/protocol/codec/index.ts'

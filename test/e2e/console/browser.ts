@@ -1,5 +1,4 @@
 import { type Browser, chromium, type Page } from 'playwright-core'
-import tap from 'tap'
 import type { Teardown } from '../../support/teardown.ts'
 
 const EXECUTABLE = process.env.SAMSA_TEST_CHROMIUM ?? '/usr/bin/chromium'
@@ -18,11 +17,6 @@ const ARGS = [
 ]
 const SIZE = { width: 1280, height: 800 }
 const TIMEOUT_MS = 60_000
-const FILE_TIMEOUT_MS = 300_000
-
-// A file run directly times out after 30 s, which a busy machine can spend on the first page. Anything a test
-// starts after its timeout is never closed, so the process would not exit.
-if (process.env.TAP_TIMEOUT === undefined) tap.setTimeout(FILE_TIMEOUT_MS)
 
 let browser: Promise<Browser> | undefined
 

@@ -1,6 +1,6 @@
 import { execFileSync } from 'node:child_process'
 import type { Locator, Page } from 'playwright-core'
-import type { Test } from 'tap'
+import type { Test } from '#tap'
 import { newPage } from '../console/browser.ts'
 
 /** Builds the site as `npm run playground` does. @returns the `file:` URL of its page */

@@ -8,7 +8,7 @@ import {
   writeFileSync,
 } from 'node:fs'
 import { dirname, join } from 'node:path'
-import type { Test } from 'tap'
+import type { Test } from '#tap'
 import { isAlive } from '../../../src/env/process/processes.ts'
 import { VERSION } from '../../../src/env/process/version.ts'
 import { directoryWith, type Files, writeFiles } from '../../support/files.ts'

@@ -1,4 +1,4 @@
-import type t from 'tap'
+import type { t } from '#tap'
 import { clientOf } from '../../support/clients/kafkajs.ts'
 import { Samsa } from '../../support/samsa-command.ts'
 import { temporaryDirectory } from '../../support/teardown.ts'

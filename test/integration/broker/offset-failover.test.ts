@@ -1,6 +1,6 @@
 // Apache Kafka's ConsumerBounceTest enables unclean elections, and can then read an older committed
 // offset. These tests run the same failures with and without that setting.
-import t, { type Test } from 'tap'
+import { type Test, t } from '#tap'
 import { OFFSETS_TOPIC } from '../../../src/coordinator/group/offsets-topic.ts'
 import { type RunningCluster, startCluster } from '../../../src/index.ts'
 import { ErrorCode } from '../../../src/protocol/errors.ts'

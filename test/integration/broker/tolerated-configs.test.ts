@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { startBroker, startCluster } from '../../../src/index.ts'
 import { KAFKA_EXPIRATION } from '../../../src/tools/embedded/options/expiration.ts'
 import { setConfig } from '../../support/set-config.ts'

@@ -1,5 +1,5 @@
 import { join } from 'node:path'
-import t from 'tap'
+import { t } from '#tap'
 import { parseRules } from '../../../src/controller/rules/rules-file.ts'
 import { startBroker, startCluster } from '../../../src/index.ts'
 import { topicConfigs } from '../../../src/metadata/config/topic-configs.ts'

@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { type RunningBroker, startBroker } from '../../../src/index.ts'
 import { ApiKey } from '../../../src/protocol/api-keys.ts'
 import { ErrorCode } from '../../../src/protocol/errors.ts'

@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { MemoryDisk } from '../../../src/env/disk/memory-disk.ts'
 import { inlineExecutor } from '../../../src/env/threads/executor.ts'
 import { bootstrapRecords } from '../../../src/metadata/bootstrap.ts'

@@ -1,6 +1,6 @@
 import fs from 'node:fs'
 import { join } from 'node:path'
-import t from 'tap'
+import { t } from '#tap'
 import { startBroker, startCluster } from '../../../src/index.ts'
 import { temporaryDirectory } from '../../support/teardown.ts'
 

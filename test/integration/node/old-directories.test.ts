@@ -1,7 +1,7 @@
 import fs from 'node:fs'
 import { join } from 'node:path'
 import { Kafka, logLevel } from 'kafkajs'
-import t from 'tap'
+import { t } from '#tap'
 import { silentLogger } from '../../../src/env/logger.ts'
 import { startBroker, startCluster } from '../../../src/index.ts'
 import { ageMetadataLog } from '../../support/storage/aged-metadata-log.ts'

@@ -1,6 +1,6 @@
 import fs from 'node:fs'
 import { join } from 'node:path'
-import t, { type Test } from 'tap'
+import { type Test, t } from '#tap'
 import { startCluster } from '../../../src/index.ts'
 import { ApiKey } from '../../../src/protocol/api-keys.ts'
 import { skipOnWindows } from '../../support/platform.ts'

@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import type { DiskFile } from '../../../src/env/disk/disk.ts'
 import { MemoryDisk } from '../../../src/env/disk/memory-disk.ts'
 import { type Random, seededRandom } from '../../../src/env/random.ts'

@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { ShareCoordinators } from '../../../src/broker/share/share-coordinators.ts'
 import { LATEST_VERSION } from '../../../src/client/node-client.ts'
 import { SocketTransport } from '../../../src/client/socket-transport.ts'

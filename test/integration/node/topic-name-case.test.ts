@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import type { DiskStat } from '../../../src/env/disk/disk.ts'
 import { MemoryDisk } from '../../../src/env/disk/memory-disk.ts'
 import { BrokerServer } from '../../../src/node/broker-server.ts'

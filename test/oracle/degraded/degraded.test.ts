@@ -1,6 +1,6 @@
 // Compares samsa's error codes and waits in degraded clusters with those that record.ts has recorded.
 import { readFileSync } from 'node:fs'
-import t from 'tap'
+import { t } from '#tap'
 import { apis } from '../../../src/protocol/apis.ts'
 import { documentedIds } from '../support/deviations.ts'
 import { expectedDifferences } from './expected-differences.ts'

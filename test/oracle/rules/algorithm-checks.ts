@@ -1,7 +1,7 @@
 // Applies the formulas and procedures of the rules to Apache Kafka's results.
 import { readFileSync } from 'node:fs'
 import { gunzipSync } from 'node:zlib'
-import type { Test } from 'tap'
+import type { Test } from '#tap'
 import * as batch from '../../../src/protocol/records/batch.ts'
 import { shownRecords } from '../../../src/protocol/records/record.ts'
 import { murmur2 } from '../../../src/tools/cluster-client/partitioner.ts'

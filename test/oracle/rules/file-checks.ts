@@ -1,6 +1,6 @@
 // Reads the partition that `record-partition.ts` has copied from Apache Kafka, as the rules describe it.
 import { readdirSync, readFileSync } from 'node:fs'
-import type { Test } from 'tap'
+import type { Test } from '#tap'
 import * as batch from '../../../src/protocol/records/batch.ts'
 import { RECORD_TIMESTAMP_MS } from '../../support/requests/fixtures.ts'
 

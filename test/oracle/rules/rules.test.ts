@@ -1,6 +1,6 @@
 // Checks the rules of the protocol reference against responses and files from Apache Kafka.
 import { isDeepStrictEqual } from 'node:util'
-import t from 'tap'
+import { t } from '#tap'
 import { ErrorCode } from '../../../src/protocol/errors.ts'
 import { ruleChapters } from '../../../src/tools/protocol-reference/rules.ts'
 import { errorMismatch, parseLabel } from '../../support/requests/expected-errors.ts'

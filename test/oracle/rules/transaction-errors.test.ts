@@ -1,5 +1,5 @@
 // Checks the error table of docs/protocol/exactly-once.md against Apache Kafka's recorded responses.
-import t from 'tap'
+import { t } from '#tap'
 import { errorRows } from '../../../scripts/docs/protocol-pages/transaction-errors.ts'
 import { errorName } from '../../../src/protocol/errors.ts'
 import { errorCodesIn } from '../../support/requests/expected-errors.ts'

@@ -22,7 +22,7 @@ const CASES: readonly (readonly [resource: string, change: Change, before?: stri
   ['broker', ['SET', 'max.connections.per.ip.overrides', '127.0.0.1/8:1']],
 ]
 
-/** A sample of the alterations that soak/configs.test.ts generates. */
+/** A sample of the alterations that soak/configs.soak.test.ts generates. */
 export const configEdges: Script = {
   name: 'config-edges',
   async run(t) {

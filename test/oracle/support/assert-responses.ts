@@ -1,4 +1,4 @@
-import type t from 'tap'
+import type { t } from '#tap'
 import type { Exchange } from '../../support/requests/session.ts'
 import { unexpectedDifferences } from './deviations.ts'
 

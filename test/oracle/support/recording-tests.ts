@@ -1,4 +1,4 @@
-import type { Test } from 'tap'
+import type { Test } from '#tap'
 import { assertSameResponses } from './assert-responses.ts'
 import { samsa } from './brokers.ts'
 import { readDeviations, readRecording } from './recordings.ts'

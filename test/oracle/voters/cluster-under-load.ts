@@ -1,5 +1,5 @@
 import { join } from 'node:path'
-import type { Test } from 'tap'
+import type { Test } from '#tap'
 import { installApacheKafka } from '../../support/apache-kafka/apache-kafka.ts'
 import { dumpDataDirectory } from '../../support/apache-kafka/dump-log.ts'
 import { freePort } from '../../support/ports.ts'

@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import type { Test } from 'tap'
+import type { Test } from '#tap'
 import { temporaryDirectory } from '../../support/teardown.ts'
 import { until } from '../../support/until.ts'
 import type { Engine } from './engine.ts'

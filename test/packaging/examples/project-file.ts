@@ -1,6 +1,6 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import type { Test } from 'tap'
+import type { Test } from '#tap'
 import { freePort } from '../../support/ports.ts'
 import { installedExample, reportIn, tryExample } from './example.ts'
 import { junitTests } from './report.ts'

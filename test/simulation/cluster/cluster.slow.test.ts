@@ -1,5 +1,5 @@
 import { appendFileSync, writeFileSync } from 'node:fs'
-import t from 'tap'
+import { t } from '#tap'
 import { addCounts, COUNTER_NAMES, canOccur } from './counters.ts'
 import { FAULT_KINDS } from './nemesis.ts'
 import { FIRST_CAREFUL_SEED } from './operator/careful-simulation.ts'

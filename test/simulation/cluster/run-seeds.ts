@@ -1,5 +1,6 @@
-// node build/test/simulation/cluster/run-seeds.js FROM-TO
+// node test/simulation/cluster/run-seeds.ts FROM-TO
 // Simulates a range of seeds in one process, and continues after failures and hangs.
+import '../../support/poisons.ts'
 import { once } from 'node:events'
 import { parentPort, Worker } from 'node:worker_threads'
 import { addCounts } from './counters.ts'

@@ -1,4 +1,5 @@
-// A worker of clusters.test.ts: simulates every n-th seed and reports each result.
+// A worker of clusters.soak.test.ts: simulates every n-th seed and reports each result.
+import '../../support/poisons.ts'
 import { parentPort, workerData } from 'node:worker_threads'
 import { simulateCluster } from '../cluster/simulation.ts'
 

@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { simulateStorage } from './simulation.ts'
 
 const EXPECTED_EVENTS = [

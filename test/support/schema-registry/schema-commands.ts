@@ -1,6 +1,6 @@
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import type { Test } from 'tap'
+import type { Test } from '#tap'
 import type { RunningBroker } from '../../../src/index.ts'
 import { runCommand } from '../../../src/tools/cli/run.ts'
 import { temporaryDirectory } from '../teardown.ts'

@@ -1,5 +1,5 @@
 // A new instance reads all stored configs at once, as a node does that starts from a snapshot.
-import t from 'tap'
+import { t } from '#tap'
 import { DynamicBrokerConfig } from '../../../src/broker/config/dynamic-broker-config.ts'
 import { singleNodeProperties } from '../../../src/metadata/config/defaults.ts'
 import { ConfigResourceType } from '../../../src/metadata/config/resource.ts'

@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import type { DynamicBrokerConfig } from '../../../src/broker/config/dynamic-broker-config.ts'
 import { IdleFetches } from '../../../src/broker/fetch/idle-fetches.ts'
 import { VirtualClock } from '../../../src/env/time/virtual-clock.ts'

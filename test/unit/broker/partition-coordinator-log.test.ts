@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { PartitionCoordinatorLog } from '../../../src/broker/partition-coordinator-log.ts'
 import { ErrorCode } from '../../../src/protocol/errors.ts'
 import { DataPlane, NODE_ID } from '../../support/broker/data-plane-fixture.ts'

@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { initProducerId } from '../../../src/broker/api/init-producer-id.ts'
 import { ProducerIdManager } from '../../../src/broker/transactions/producer-id-manager.ts'
 import type { ControllerChannel } from '../../../src/controller/channel.ts'

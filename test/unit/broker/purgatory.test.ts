@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { type DelayedOperation, Purgatory } from '../../../src/broker/purgatory.ts'
 import { ManualClock } from '../../support/storage/storage-fixture.ts'
 

@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { PushedMetrics } from '../../../src/broker/telemetry/pushed-metrics.ts'
 import { clientMetrics } from '../../../src/tools/diagnostics/metrics/broker-metrics.ts'
 import { PrometheusText } from '../../../src/tools/diagnostics/metrics/prometheus-text.ts'

@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { deleteRecords } from '../../../src/broker/api/delete-records.ts'
 import { fetch } from '../../../src/broker/api/fetch.ts'
 import { listOffsets } from '../../../src/broker/api/list-offsets.ts'

@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { LATEST_VERSION } from '../../../src/client/node-client.ts'
 import { NodeClients } from '../../../src/client/node-clients.ts'
 import { VirtualWorld } from '../../support/virtual-world.ts'

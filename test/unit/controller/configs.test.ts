@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { ConfigResourceType } from '../../../src/metadata/config/resource.ts'
 import { ErrorCode } from '../../../src/protocol/errors.ts'
 import { assertMatch } from '../../support/assert-match.ts'

@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { activeController } from './active-controller.ts'
 
 const STOPPING = 2

@@ -1,5 +1,5 @@
 import { pbkdf2Sync } from 'node:crypto'
-import t from 'tap'
+import { t } from '#tap'
 import { ErrorCode } from '../../../src/protocol/errors.ts'
 import { assertMatch } from '../../support/assert-match.ts'
 import { Cluster } from './cluster.ts'

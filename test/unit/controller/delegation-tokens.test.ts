@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { removeExpiredTokens } from '../../../src/controller/credentials/delegation-tokens.ts'
 import { ErrorCode, KafkaError } from '../../../src/protocol/errors.ts'
 import { Cluster, typesOf } from './cluster.ts'

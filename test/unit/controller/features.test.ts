@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import type { NewRecord } from '../../../src/metadata/record.ts'
 import { ErrorCode } from '../../../src/protocol/errors.ts'
 import { assertMatch } from '../../support/assert-match.ts'

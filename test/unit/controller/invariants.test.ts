@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { fence } from '../../../src/controller/brokers/broker-fencing.ts'
 import { isActive } from '../../../src/controller/topics/leadership.ts'
 import { type Random, seededRandom } from '../../../src/env/random.ts'

@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { DirectoryId } from '../../../src/metadata/partition-record.ts'
 import { ErrorCode } from '../../../src/protocol/errors.ts'
 import { assertMatch } from '../../support/assert-match.ts'

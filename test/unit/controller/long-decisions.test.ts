@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { ErrorCode } from '../../../src/protocol/errors.ts'
 import { activeController, codeOf } from './active-controller.ts'
 import { SESSION_MS } from './cluster.ts'

@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import type { ControllerApi, ControllerRequestContext } from '../../../src/controller/channel.ts'
 import { ErrorCode } from '../../../src/protocol/errors.ts'
 import { requestOf } from './cluster.ts'

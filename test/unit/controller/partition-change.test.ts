@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import t from 'tap'
+import { t } from '#tap'
 import { partitionAfter, partitionChange } from '../../../src/controller/topics/partition-change.ts'
 import { METADATA_VERSION } from '../../../src/metadata/features.ts'
 import { recordVersions } from '../../../src/metadata/record-versions.ts'

@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { MAX_ELECTIONS } from '../../../src/controller/elections.ts'
 import { encodeRecord } from '../../../src/metadata/record.ts'
 import { ControllerFixture } from './controller-fixture.ts'

@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { OWN_REQUEST } from '../../../src/controller/channel.ts'
 import { QuorumChannel } from '../../../src/controller/quorum-channel.ts'
 import { MetadataProgress } from '../../../src/metadata/metadata-progress.ts'

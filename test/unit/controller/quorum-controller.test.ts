@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { MemoryDisk } from '../../../src/env/disk/memory-disk.ts'
 import { silentLogger } from '../../../src/env/logger.ts'
 import { seededRandom } from '../../../src/env/random.ts'

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import t from 'tap'
+import { t } from '#tap'
 import { decodeRecord, encodeRecord, type NewRecord } from '../../../src/metadata/record.ts'
 import { Cluster } from './cluster.ts'
 

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import t from 'tap'
+import { t } from '#tap'
 import { placeReplicas } from '../../../src/controller/topics/replica-placement.ts'
 import { type Random, systemRandom } from '../../../src/env/random.ts'
 import { KafkaError } from '../../../src/protocol/errors.ts'

@@ -1,5 +1,5 @@
 // Reads show the committed state, and do not wait for the writes after it.
-import t from 'tap'
+import { t } from '#tap'
 import { ErrorCode } from '../../../src/protocol/errors.ts'
 import { TestConsumerGroups } from './group/consumer/consumer-fixture.ts'
 import { CONFIG, GROUP, TestGroups } from './group/group-fixture.ts'

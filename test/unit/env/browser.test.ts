@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import * as browserCrypto from '../../../src/env/browser/crypto.ts'
 import { NodeDisk } from '../../../src/env/browser/disk/node-disk.ts'
 import { Buffer as BrowserBuffer } from '../../../src/env/browser/globals.ts'

@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { randomUuid, seededRandom, systemRandom } from '../../../src/env/random.ts'
 import { systemClock } from '../../../src/env/time/clock.ts'
 import { VirtualClock } from '../../../src/env/time/virtual-clock.ts'

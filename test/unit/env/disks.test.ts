@@ -1,5 +1,5 @@
 import fs from 'node:fs'
-import t from 'tap'
+import { t } from '#tap'
 import { type Disk, DiskError, type DiskFile } from '../../../src/env/disk/disk.ts'
 import { MemoryDisk } from '../../../src/env/disk/memory-disk.ts'
 import { NodeDisk } from '../../../src/env/disk/node-disk.ts'

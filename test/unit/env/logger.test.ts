@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { printWarning } from '../../../src/env/logger.ts'
 
 const IS_PRINTED = {

@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { systemRandom } from '../../../src/env/random.ts'
 
 t.test('random buffers are distinct and independent', async (t) => {

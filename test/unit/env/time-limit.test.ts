@@ -1,4 +1,4 @@
-import t, { type Test } from 'tap'
+import { type Test, t } from '#tap'
 import { finishesWithin } from '../../../src/env/time/time-limit.ts'
 
 const LIMIT_MS = 50

@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { WritePace } from '../../../src/env/disk/node-file.ts'
 
 const QUICK_MS = 1

@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { ConfigResourceType } from '../../../src/metadata/config/resource.ts'
 import type { MetadataDelta } from '../../../src/metadata/delta.ts'
 import { InvalidMetadataError } from '../../../src/metadata/metadata-state.ts'

@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import type { NetworkSocket } from '../../../src/env/net/network.ts'
 import { quotaEntity } from '../../../src/metadata/client-quota.ts'
 import { ConnectionAdmission } from '../../../src/network/connection-admission.ts'

@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { silentLogger } from '../../../src/env/logger.ts'
 import type { Clock } from '../../../src/env/time/clock.ts'
 import { SLICE_MS } from '../../../src/env/time/scheduler.ts'

@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { silentLogger } from '../../../src/env/logger.ts'
 import { RequestDispatcher } from '../../../src/network/dispatcher.ts'
 import { CLOSE_CONNECTION, handler, NO_RESPONSE } from '../../../src/network/handler.ts'

@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { sendEnveloped } from '../../../src/client/envelope.ts'
 import type { RequestClient } from '../../../src/client/node-client.ts'
 import { silentLogger } from '../../../src/env/logger.ts'

@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { assertMatch } from '../../support/assert-match.ts'
 import { serverWith } from '../../support/network/server-fixture.ts'
 import { until } from '../../support/until.ts'

@@ -1,5 +1,5 @@
 import * as fc from 'fast-check'
-import t from 'tap'
+import { t } from '#tap'
 import { FrameError, FrameReader } from '../../../src/network/frame-reader.ts'
 import { BufferPool } from '../../../src/util/buffer-pool.ts'
 import { sized } from '../../support/network/server-fixture.ts'

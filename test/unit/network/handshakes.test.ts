@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { NetworkError } from '../../../src/env/net/network.ts'
 import { VirtualClock } from '../../../src/env/time/virtual-clock.ts'
 import type { Connection } from '../../../src/network/connection.ts'

@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { CLOSE_CONNECTION, handler } from '../../../src/network/handler.ts'
 import { LargeRequests } from '../../../src/network/large-requests.ts'
 import { ProduceRequest, ProduceResponse } from '../../../src/protocol/schema/produce.ts'

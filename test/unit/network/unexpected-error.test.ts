@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { silentLogger } from '../../../src/env/logger.ts'
 import { ExecutorFullError } from '../../../src/env/threads/executor.ts'
 import { asKafkaError } from '../../../src/network/unexpected-error.ts'

@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { BrokerLifecycle } from '../../../src/broker/cluster/broker-lifecycle.ts'
 import type { ControllerApi, ControllerChannel } from '../../../src/controller/channel.ts'
 import { silentLogger } from '../../../src/env/logger.ts'

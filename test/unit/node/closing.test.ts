@@ -1,6 +1,6 @@
 import { once } from 'node:events'
 import { connect } from 'node:net'
-import t from 'tap'
+import { t } from '#tap'
 import type { Clock } from '../../../src/env/time/clock.ts'
 import { handler } from '../../../src/network/handler.ts'
 import { ApiKey } from '../../../src/protocol/api-keys.ts'

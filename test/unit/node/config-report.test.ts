@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { join, resolve, sep } from 'node:path'
-import t from 'tap'
+import { t } from '#tap'
 import { type Logger, silentLogger } from '../../../src/env/logger.ts'
 import { BrokerConfig } from '../../../src/metadata/config/broker-config.ts'
 import { brokerConfigs, samsaConfigs } from '../../../src/metadata/config/broker-configs.ts'

@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { type Logger, silentLogger } from '../../../src/env/logger.ts'
 import { NetworkError } from '../../../src/env/net/network.ts'
 import { VirtualClock } from '../../../src/env/time/virtual-clock.ts'

@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import type { ControllerApi } from '../../../src/controller/channel.ts'
 import { silentLogger } from '../../../src/env/logger.ts'
 import { seededRandom } from '../../../src/env/random.ts'

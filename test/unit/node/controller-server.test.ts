@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { LATEST_VERSION } from '../../../src/client/node-client.ts'
 import { supportedFeatures } from '../../../src/metadata/features.ts'
 import { apiName } from '../../../src/protocol/api-keys.ts'

@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { silentLogger } from '../../../src/env/logger.ts'
 import { LeaderWatch } from '../../../src/node/leader-watch.ts'
 import { parseQuorumVoters } from '../../../src/raft/quorum.ts'

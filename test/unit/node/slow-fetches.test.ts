@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { ApiKey } from '../../../src/protocol/api-keys.ts'
 import { decodeResponseFrame } from '../../../src/protocol/codec/headers.ts'
 import { FetchResponse } from '../../../src/protocol/schema/fetch.ts'

@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { BrokerConfig } from '../../../src/metadata/config/broker-config.ts'
 import { singleNodeProperties } from '../../../src/metadata/config/defaults.ts'
 import { requireSupported } from '../../../src/node/supported-config.ts'

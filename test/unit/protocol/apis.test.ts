@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { ApiKey, apiName } from '../../../src/protocol/api-keys.ts'
 import { apis } from '../../../src/protocol/apis.ts'
 import {

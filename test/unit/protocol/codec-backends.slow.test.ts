@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import * as fc from 'fast-check'
-import t from 'tap'
+import { t } from '#tap'
 import { loadAddon } from '../../../src/env/process/native-addon.ts'
 import { seededRandom } from '../../../src/env/random.ts'
 import { nativeCrc32c } from '../../../src/env/zlib.ts'

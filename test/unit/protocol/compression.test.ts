@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import { gzipSync } from 'node:zlib'
-import t from 'tap'
+import { t } from '#tap'
 import { seededRandom } from '../../../src/env/random.ts'
 import { ErrorCode, KafkaError } from '../../../src/protocol/errors.ts'
 import { CompressionType } from '../../../src/protocol/records/batch.ts'

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
-import t from 'tap'
+import { t } from '#tap'
 import type { Fields, WireType } from '../../../src/protocol/codec/field.ts'
 import { type AnyMessage, decode, encodeToBuffer } from '../../../src/protocol/codec/index.ts'
 import {

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { gzipSync } from 'node:zlib'
-import t from 'tap'
+import { t } from '#tap'
 import { ErrorCode } from '../../../src/protocol/errors.ts'
 import {
   batchesOf,

@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { nameMatcher } from '../../../src/protocol/name-matcher.ts'
 
 t.test('a pattern that needs backtracking matches, and cannot hang', async (t) => {

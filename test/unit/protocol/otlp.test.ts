@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { seededRandom } from '../../../src/env/random.ts'
 import { MAX_FIELDS, otlpPoints } from '../../../src/protocol/otlp/metrics.ts'
 import { ProtobufError } from '../../../src/protocol/otlp/protobuf.ts'

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import t from 'tap'
+import { t } from '#tap'
 import { ErrorCode, type KafkaError } from '../../../src/protocol/errors.ts'
 import {
   baseOffset,

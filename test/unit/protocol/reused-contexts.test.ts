@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs'
 import zlib from 'node:zlib'
-import t from 'tap'
+import { t } from '#tap'
 import { type Random, seededRandom } from '../../../src/env/random.ts'
 import { reusingContext } from '../../../src/env/reused-zlib.ts'
 import type { Codec } from '../../../src/protocol/records/codec.ts'

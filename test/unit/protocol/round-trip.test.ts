@@ -1,5 +1,5 @@
 import { inspect, isDeepStrictEqual } from 'node:util'
-import t from 'tap'
+import { t } from '#tap'
 import { seededRandom } from '../../../src/env/random.ts'
 import {
   type AnyMessage,

@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { INITIAL_BYTES, Writer } from '../../../src/protocol/codec/writer.ts'
 
 const hex = (chunks: Buffer[]) => Buffer.concat(chunks).toString('hex')

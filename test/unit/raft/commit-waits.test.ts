@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { VirtualClock } from '../../../src/env/time/virtual-clock.ts'
 import { ErrorCode } from '../../../src/protocol/errors.ts'
 import { CommitWaits } from '../../../src/raft/commit-waits.ts'

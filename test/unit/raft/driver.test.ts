@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { silentLogger } from '../../../src/env/logger.ts'
 import { seededRandom } from '../../../src/env/random.ts'
 import { SimulatedDisk } from '../../../src/env/simulated/simulated-disk.ts'

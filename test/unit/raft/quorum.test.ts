@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import t from 'tap'
+import { t } from '#tap'
 import type { Disk } from '../../../src/env/disk/disk.ts'
 import { MemoryDisk } from '../../../src/env/disk/memory-disk.ts'
 import { silentLogger } from '../../../src/env/logger.ts'

@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import type { Entries } from '../../../src/raft/core/effects.ts'
 import { encodeEntries } from '../../../src/raft/records.ts'
 import { KRAFT_VERSIONS, type Voter, VoterSet } from '../../../src/raft/voter-set.ts'

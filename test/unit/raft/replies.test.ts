@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { ErrorCode, KafkaError } from '../../../src/protocol/errors.ts'
 import type { FetchResponse, RaftResponse } from '../../../src/raft/core/messages.ts'
 import { buildDataBatch } from '../../../src/raft/records.ts'

@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import type { Disk } from '../../../src/env/disk/disk.ts'
 import { MemoryDisk } from '../../../src/env/disk/memory-disk.ts'
 import { seededRandom } from '../../../src/env/random.ts'

@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { buildControlBatch, ControlRecordType } from '../../../src/protocol/records/index.ts'
 import { encodeSnapshotHeader, entryBatches, readControlState } from '../../../src/raft/records.ts'
 import { VoterHistory } from '../../../src/raft/voter-history.ts'

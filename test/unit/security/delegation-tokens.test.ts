@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { seededRandom } from '../../../src/env/random.ts'
 import { MetadataState } from '../../../src/metadata/metadata-state.ts'
 import { tokenHmac, tokenLookup } from '../../../src/security/delegation-tokens.ts'

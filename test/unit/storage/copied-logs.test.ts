@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { type Disk, DiskError } from '../../../src/env/disk/disk.ts'
 import { silentLogger } from '../../../src/env/logger.ts'
 import { ErrorCode } from '../../../src/protocol/errors.ts'

@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { seededRandom } from '../../../src/env/random.ts'
 import { ErrorCode } from '../../../src/protocol/errors.ts'
 import { setBaseOffset, setPartitionLeaderEpoch } from '../../../src/protocol/records/batch.ts'

@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { BLOCKING_TIMEOUT_MS, SHARING_TIMEOUT_MS } from '../../../src/env/disk/sharing-retry.ts'
 import { seededRandom } from '../../../src/env/random.ts'
 import type { LogManager } from '../../../src/storage/directories/log-manager.ts'

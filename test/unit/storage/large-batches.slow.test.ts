@@ -1,5 +1,5 @@
 // Batches that decompress to more than the broker holds in memory, through every reader.
-import t from 'tap'
+import { t } from '#tap'
 import { downConvert } from '../../../src/broker/fetch/down-conversion.ts'
 import { openExecutor } from '../../../src/node/open-executor.ts'
 import { ErrorCode } from '../../../src/protocol/errors.ts'

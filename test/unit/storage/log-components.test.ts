@@ -1,6 +1,6 @@
 // Tests the components of a log in isolation: indexes, epochs, producer state and file formats.
 
-import t from 'tap'
+import { t } from '#tap'
 import { MemoryDisk } from '../../../src/env/disk/memory-disk.ts'
 import { ErrorCode } from '../../../src/protocol/errors.ts'
 import { setBaseOffset } from '../../../src/protocol/records/batch.ts'

@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { MemoryDisk } from '../../../src/env/disk/memory-disk.ts'
 import { runToCompletion } from '../../../src/env/time/scheduler.ts'
 import { DEFAULT_CLEANER_CONFIG } from '../../../src/storage/cleaner/cleaner-config.ts'

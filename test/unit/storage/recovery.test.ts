@@ -1,5 +1,5 @@
 import { join } from 'node:path'
-import t from 'tap'
+import { t } from '#tap'
 import type { Disk } from '../../../src/env/disk/disk.ts'
 import { MemoryDisk } from '../../../src/env/disk/memory-disk.ts'
 import { NodeDisk } from '../../../src/env/disk/node-disk.ts'

@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { silentLogger } from '../../../src/env/logger.ts'
 import type { Log } from '../../../src/storage/log/log.ts'
 import type { LogConfig } from '../../../src/storage/log/log-config.ts'

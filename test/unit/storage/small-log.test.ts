@@ -1,5 +1,5 @@
 import fs from 'node:fs'
-import t from 'tap'
+import { t } from '#tap'
 import { absolutePath } from '../../../src/env/disk/absolute-path.ts'
 import { NodeDisk } from '../../../src/env/disk/node-disk.ts'
 import { seededRandom } from '../../../src/env/random.ts'

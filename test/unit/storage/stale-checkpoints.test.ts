@@ -1,4 +1,4 @@
-import t, { type Test } from 'tap'
+import { type Test, t } from '#tap'
 import type { Disk } from '../../../src/env/disk/disk.ts'
 import { seededRandom } from '../../../src/env/random.ts'
 import { OffsetCheckpoint } from '../../../src/storage/directories/offset-checkpoint.ts'

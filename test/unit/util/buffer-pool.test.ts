@@ -1,7 +1,6 @@
 import { setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'
-import t from 'tap'
-import '../../support/needs-build.ts'
+import { t } from '#tap'
 import { BufferPool } from '../../../src/util/buffer-pool.ts'
 import { until } from '../../support/until.ts'
 

@@ -1,5 +1,5 @@
 import { setImmediate } from 'node:timers/promises'
-import t from 'tap'
+import { t } from '#tap'
 import { Mutex } from '../../../src/util/mutex.ts'
 
 t.test('operations run one at a time in order, also after a failure', async (t) => {

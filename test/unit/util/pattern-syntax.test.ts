@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { translatePattern } from '../../../src/util/patterns/pattern-syntax.ts'
 
 t.test('an invalid pattern is rejected with its cause', async (t) => {

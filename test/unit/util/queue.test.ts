@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { Queue } from '../../../src/util/queue.ts'
 
 t.test('items leave in FIFO order, also after the queue was empty', async (t) => {

@@ -1,5 +1,5 @@
 import * as fc from 'fast-check'
-import t from 'tap'
+import { t } from '#tap'
 import { EncodingError, textChunks, textOf, textOrLatin1 } from '../../../src/util/text.ts'
 
 const utf16 = (text: string): Buffer => Buffer.from(text, 'utf16le')

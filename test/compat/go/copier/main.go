@@ -1,4 +1,4 @@
-// An exactly-once copier for ../../diagnoses/correct-clients.test.ts.
+// An exactly-once copier for ../../diagnoses/correct-clients.full.test.ts.
 package main
 
 import (

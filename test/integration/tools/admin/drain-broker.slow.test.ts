@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { ErrorCode } from '../../../../src/protocol/errors.ts'
 import { type DrainOptions, planDrain } from '../../../../src/tools/admin/drain-broker.ts'
 import { runCommand } from '../../../../src/tools/cli/run.ts'

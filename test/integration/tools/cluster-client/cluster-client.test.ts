@@ -1,5 +1,5 @@
 import { type AddressInfo, createServer } from 'node:net'
-import t from 'tap'
+import { t } from '#tap'
 import { LazyConnections } from '../../../../src/tools/cli/context/connections.ts'
 import { runCommand } from '../../../../src/tools/cli/run.ts'
 import { assertMatch, containing } from '../../../support/assert-match.ts'

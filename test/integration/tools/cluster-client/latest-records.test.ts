@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { Admin } from '../../../../src/tools/admin/admin.ts'
 import { LatestRecords } from '../../../../src/tools/cluster-client/consumer/latest-records.ts'
 import { TopicReader } from '../../../../src/tools/cluster-client/consumer/topic-reader.ts'

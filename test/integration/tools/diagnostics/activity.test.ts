@@ -1,5 +1,5 @@
 import { type ConsumerConfig, Kafka, logLevel } from 'kafkajs'
-import t, { type Test } from 'tap'
+import { type Test, t } from '#tap'
 import { type BrokerOptions, startBroker } from '../../../../src/index.ts'
 import { ApiKey } from '../../../../src/protocol/api-keys.ts'
 import { ZERO_UUID } from '../../../../src/protocol/codec/field.ts'

@@ -1,5 +1,5 @@
 import { Kafka, logLevel } from 'kafkajs'
-import t from 'tap'
+import { t } from '#tap'
 import { startBroker } from '../../../../src/index.ts'
 import { isMisspelling } from '../../../../src/tools/diagnostics/diagnosis/evidence/spelling.ts'
 import type { Rule } from '../../../../src/tools/diagnostics/diagnosis/rules/rule.ts'

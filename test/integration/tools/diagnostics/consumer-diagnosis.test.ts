@@ -1,5 +1,5 @@
 import { Kafka, logLevel } from 'kafkajs'
-import t from 'tap'
+import { t } from '#tap'
 import type { RunningBroker } from '../../../../src/index.ts'
 import { ApiKey } from '../../../../src/protocol/api-keys.ts'
 import type { ClientsOverview } from '../../../../src/tools/console/clients/clients.ts'

@@ -1,4 +1,4 @@
-import t, { type Test } from 'tap'
+import { type Test, t } from '#tap'
 import { seededRandom } from '../../../../src/env/random.ts'
 import { type ClientWarning, type RunningBroker, startBroker } from '../../../../src/index.ts'
 import { ApiKey } from '../../../../src/protocol/api-keys.ts'

@@ -1,6 +1,6 @@
 // Kafka Streams and retention can delete records between a query of the offsets and the read that follows it.
 
-import t, { type Test } from 'tap'
+import { type Test, t } from '#tap'
 import { ErrorCode } from '../../../../src/protocol/errors.ts'
 import { Admin } from '../../../../src/tools/admin/admin.ts'
 import { lagAt, lagsAt } from '../../../../src/tools/admin/inspect/lag.ts'

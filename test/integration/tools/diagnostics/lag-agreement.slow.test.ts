@@ -1,7 +1,7 @@
 // Compares the lag at every entry point with a model, on generated histories.
 
 import { Kafka, type Producer } from 'kafkajs'
-import t, { type Test } from 'tap'
+import { type Test, t } from '#tap'
 import { type Random, seededRandom } from '../../../../src/env/random.ts'
 import type { RunningBroker } from '../../../../src/index.ts'
 import { MAX_SEARCHED_BYTES } from '../../../../src/tools/admin/inspect/lag.ts'

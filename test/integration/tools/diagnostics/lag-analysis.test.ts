@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { analyzeLag } from '../../../../src/tools/admin/inspect/lag-analysis.ts'
 import {
   type LagRow,

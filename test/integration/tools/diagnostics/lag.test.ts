@@ -1,5 +1,5 @@
 import { Kafka } from 'kafkajs'
-import t from 'tap'
+import { t } from '#tap'
 import { Fixture } from '../../../support/broker-fixture.ts'
 import { until } from '../../../support/until.ts'
 

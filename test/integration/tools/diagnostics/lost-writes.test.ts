@@ -1,7 +1,7 @@
 // The diagnosis reports exactly the acknowledged batches that a partition has discarded with other records, and
 // the rejected records that their topic has not received since.
 
-import t, { type Test } from 'tap'
+import { type Test, t } from '#tap'
 import { seededRandom } from '../../../../src/env/random.ts'
 import { systemClock } from '../../../../src/env/time/clock.ts'
 import { buildBatch } from '../../../../src/protocol/records/builder.ts'

@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { startCluster } from '../../../../src/index.ts'
 import { ApiKey } from '../../../../src/protocol/api-keys.ts'
 import { buildBatch } from '../../../../src/protocol/records/builder.ts'

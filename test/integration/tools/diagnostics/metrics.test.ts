@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { ApiKey } from '../../../../src/protocol/api-keys.ts'
 import { Histogram } from '../../../../src/tools/diagnostics/metrics/histogram.ts'
 import { PrometheusText } from '../../../../src/tools/diagnostics/metrics/prometheus-text.ts'

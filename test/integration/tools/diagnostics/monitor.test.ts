@@ -1,5 +1,5 @@
 import { type Consumer, Kafka } from 'kafkajs'
-import t from 'tap'
+import { t } from '#tap'
 import { systemClock } from '../../../../src/env/time/clock.ts'
 import {
   gatherEvidence,

@@ -1,6 +1,6 @@
 import kafkajs, { Kafka, type KafkaConfig, logLevel } from 'kafkajs'
-import t from 'tap'
 import { parse } from 'yaml'
+import { t } from '#tap'
 import { silentLogger } from '../../../../src/env/logger.ts'
 import { type BrokerOptions, startBroker, startCluster } from '../../../../src/index.ts'
 import { runCommand } from '../../../../src/tools/cli/run.ts'

@@ -1,5 +1,5 @@
-import t from 'tap'
 import { parse } from 'yaml'
+import { t } from '#tap'
 import { type BrokerOptions, type RunningBroker, startBroker } from '../../../../src/index.ts'
 import { assertMatch } from '../../../support/assert-match.ts'
 import { commandLine } from '../../../support/command-line.ts'

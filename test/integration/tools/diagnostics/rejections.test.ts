@@ -1,6 +1,6 @@
 // The log, the journal and the diagnosis give the reason that the broker has recorded.
 
-import t, { type Test } from 'tap'
+import { type Test, t } from '#tap'
 import type { BrokerOptions } from '../../../../src/index.ts'
 import { ApiKey } from '../../../../src/protocol/api-keys.ts'
 import { ErrorCode } from '../../../../src/protocol/errors.ts'

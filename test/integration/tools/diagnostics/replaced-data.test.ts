@@ -1,6 +1,6 @@
 // Clients that outlast their topic, their group or their transaction.
 
-import t from 'tap'
+import { t } from '#tap'
 import type { RunningBroker } from '../../../../src/index.ts'
 import { ApiKey } from '../../../../src/protocol/api-keys.ts'
 import { assertMatch } from '../../../support/assert-match.ts'

@@ -1,6 +1,6 @@
 // A scripted client, which can stop at an exact request.
 
-import type { Test } from 'tap'
+import type { Test } from '#tap'
 import { type RunningBroker, startBroker } from '../../../../src/index.ts'
 import { ApiKey } from '../../../../src/protocol/api-keys.ts'
 import { isOpen } from '../../../../src/tools/diagnostics/diagnosis/evidence/history-view.ts'

@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { startBroker } from '../../../../src/index.ts'
 import { LocalBroker } from '../../../../src/tools/diagnostics/local-broker.ts'
 

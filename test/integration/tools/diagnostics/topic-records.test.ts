@@ -1,5 +1,5 @@
 import { Kafka } from 'kafkajs'
-import t from 'tap'
+import { t } from '#tap'
 import { systemClock } from '../../../../src/env/time/clock.ts'
 import { TopicRecords } from '../../../../src/tools/admin/inspect/topic-records.ts'
 import { assertMatch } from '../../../support/assert-match.ts'

@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { Stage } from '../../../../src/tools/labs/stage.ts'
 
 t.test('added brokers take consecutive ids, hold replicas and survive a restart', async (t) => {

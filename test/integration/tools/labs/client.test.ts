@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs'
-import t from 'tap'
+import { t } from '#tap'
 import { seededRandom } from '../../../../src/env/random.ts'
 import {
   type Assign,

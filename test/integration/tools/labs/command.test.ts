@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { UsageError } from '../../../../src/tools/cli/parsing/usage.ts'
 import { runCommand } from '../../../../src/tools/cli/run.ts'
 import { labs } from '../../../../src/tools/labs/index.ts'

@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { terminalNarrator } from '../../../../src/tools/cli/commands/labs/lab-narrator.ts'
 import { plain } from '../../../../src/tools/cli/terminal/paint.ts'
 import { answer, bars, claim, rows, table, text } from '../../../../src/tools/labs/finding.ts'

@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { runCommand } from '../../../../src/tools/cli/run.ts'
 import { Stage } from '../../../../src/tools/labs/stage.ts'
 import { annotate, fieldsOf, request } from '../../../../src/tools/labs/wire/frame.ts'

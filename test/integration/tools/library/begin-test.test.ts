@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { assertMatch, containing } from '../../../support/assert-match.ts'
 import { Fixture } from '../../../support/broker-fixture.ts'
 import { until } from '../../../support/until.ts'

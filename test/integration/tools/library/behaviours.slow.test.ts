@@ -4,7 +4,7 @@ import { once } from 'node:events'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { connect } from 'node:net'
 import { join } from 'node:path'
-import t from 'tap'
+import { t } from '#tap'
 import { type Logger, silentLogger } from '../../../../src/env/logger.ts'
 import {
   type ApiName,

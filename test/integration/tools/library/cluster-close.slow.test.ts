@@ -1,7 +1,7 @@
-import t from 'tap'
+import { t } from '#tap'
 import { run } from '../../../support/run.ts'
 
-const SAMSA = new URL('../../../../src/index.js', import.meta.url).href
+const SAMSA = new URL('../../../../src/index.ts', import.meta.url).href
 
 t.test('the process exits after a cluster with delayed packets has closed', async (t) => {
   const program = `

@@ -1,5 +1,5 @@
 import kafkajs from 'kafkajs'
-import t, { type Test } from 'tap'
+import { type Test, t } from '#tap'
 import { type RunningCluster, startCluster } from '../../../../src/index.ts'
 import { assertMatch } from '../../../support/assert-match.ts'
 import { FixtureClient, metadataBody } from '../../../support/broker-fixture.ts'

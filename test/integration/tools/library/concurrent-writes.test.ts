@@ -1,6 +1,6 @@
 // Writes of the test API can be concurrent, with each other and with a client.
 
-import t from 'tap'
+import { t } from '#tap'
 import { type RunningBrokers, startBroker, startCluster } from '../../../../src/index.ts'
 import { Fixture, metadataBody } from '../../../support/broker-fixture.ts'
 

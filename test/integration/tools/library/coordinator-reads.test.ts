@@ -1,5 +1,5 @@
 // The test API shows the coordinator writes that are in flight, and reports a coordinator whose disk has failed.
-import t from 'tap'
+import { t } from '#tap'
 import { startBroker, startCluster } from '../../../../src/index.ts'
 import { until } from '../../../support/until.ts'
 

@@ -1,7 +1,7 @@
 // A test that has tested nothing fails, and a correct one does not: docs/reference/testing/warnings.md.
 
 import { type Consumer, Kafka } from 'kafkajs'
-import t, { type Test } from 'tap'
+import { type Test, t } from '#tap'
 import { silentLogger } from '../../../../src/env/logger.ts'
 import { type BrokerOptions, startBroker } from '../../../../src/index.ts'
 import { KAFKA_EXPIRATION } from '../../../../src/tools/embedded/options/expiration.ts'

@@ -1,4 +1,4 @@
-import t, { type Test } from 'tap'
+import { type Test, t } from '#tap'
 import { startBroker, startCluster } from '../../../../src/index.ts'
 import { ApiKey } from '../../../../src/protocol/api-keys.ts'
 import { ErrorCode, type ErrorName } from '../../../../src/protocol/errors.ts'

@@ -1,5 +1,5 @@
 import { Kafka } from 'kafkajs'
-import t from 'tap'
+import { t } from '#tap'
 import { WaitTimeoutError } from '../../../../src/index.ts'
 import { TestTopic } from '../../../../src/tools/embedded/api/test-topic.ts'
 import { assertMatch } from '../../../support/assert-match.ts'

@@ -1,6 +1,6 @@
 // A virtual clock skips the periodic checks that have no work, which must change no result.
 
-import t, { type Test } from 'tap'
+import { type Test, t } from '#tap'
 import { VirtualClock } from '../../../../src/env/time/virtual-clock.ts'
 import { type RecordView, type RunningBroker, startCluster } from '../../../../src/index.ts'
 import { buildBatch } from '../../../../src/protocol/records/index.ts'

@@ -1,4 +1,4 @@
-import t, { type Test } from 'tap'
+import { type Test, t } from '#tap'
 import { silentLogger } from '../../../../src/env/logger.ts'
 import { startBroker, startCluster } from '../../../../src/index.ts'
 import { runCommand } from '../../../../src/tools/cli/run.ts'

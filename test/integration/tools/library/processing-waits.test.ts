@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { type Consumer, type ConsumerRunConfig, Kafka } from 'kafkajs'
-import t, { type Test } from 'tap'
+import { type Test, t } from '#tap'
 import { silentLogger } from '../../../../src/env/logger.ts'
 import { type BrokerOptions, SkippedRecordsError, startBroker } from '../../../../src/index.ts'
 import { Fixture } from '../../../support/broker-fixture.ts'

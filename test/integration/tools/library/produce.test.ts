@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { startBroker, startCluster } from '../../../../src/index.ts'
 
 t.test('a test adds data without a client', async (t) => {

@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { Fixture } from '../../../support/broker-fixture.ts'
 
 t.test('throttling uses system time even with a virtual clock', async (t) => {

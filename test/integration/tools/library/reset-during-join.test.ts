@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { startBroker } from '../../../../src/index.ts'
 import { ApiKey } from '../../../../src/protocol/api-keys.ts'
 import { WireClient } from '../../../support/wire-client.ts'

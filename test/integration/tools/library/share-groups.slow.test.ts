@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { type ShareRecordView, startCluster } from '../../../../src/index.ts'
 import { assertMatch } from '../../../support/assert-match.ts'
 import { Fixture, FixtureClient } from '../../../support/broker-fixture.ts'

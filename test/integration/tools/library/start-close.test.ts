@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, readlinkSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import t from 'tap'
+import { t } from '#tap'
 import { type BrokerOptions, startBroker } from '../../../../src/index.ts'
 import { FixtureClient } from '../../../support/broker-fixture.ts'
 import { until } from '../../../support/until.ts'

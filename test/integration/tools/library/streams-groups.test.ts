@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { ErrorCode } from '../../../../src/protocol/errors.ts'
 import { assertMatch } from '../../../support/assert-match.ts'
 import { type Body, Fixture } from '../../../support/broker-fixture.ts'

@@ -1,6 +1,6 @@
 import { connect } from 'node:net'
 import { runInNewContext } from 'node:vm'
-import t from 'tap'
+import { t } from '#tap'
 import { type RunningBroker, startBroker, WaitTimeoutError } from '../../../../src/index.ts'
 import { assertMatch } from '../../../support/assert-match.ts'
 import { Fixture } from '../../../support/broker-fixture.ts'

@@ -4,7 +4,7 @@ import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { createInterface } from 'node:readline'
 import { fileURLToPath } from 'node:url'
-import t, { type Test } from 'tap'
+import { type Test, t } from '#tap'
 import { type Random, seededRandom } from '../../../../src/env/random.ts'
 import { ApiKey } from '../../../../src/protocol/api-keys.ts'
 import { apis } from '../../../../src/protocol/apis.ts'
@@ -16,7 +16,7 @@ import { ciOrSoak } from '../../../support/soak.ts'
 import { temporaryDirectory } from '../../../support/teardown.ts'
 import { WireClient } from '../../../support/wire-client.ts'
 
-const HOST = fileURLToPath(new URL('throwing-host.js', import.meta.url))
+const HOST = fileURLToPath(new URL('throwing-host.ts', import.meta.url))
 const PARTITIONS = [0, 1, 2, 3]
 const ROUNDS = 6
 /** The maximum sizes of a value: within one read of a socket, and across a few or many. */

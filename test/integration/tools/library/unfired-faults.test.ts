@@ -1,5 +1,5 @@
 import { Kafka } from 'kafkajs'
-import t, { type Test } from 'tap'
+import { type Test, t } from '#tap'
 import { silentLogger } from '../../../../src/env/logger.ts'
 import type { BrokerOptions, FaultSpec } from '../../../../src/index.ts'
 import { assertMatch } from '../../../support/assert-match.ts'

@@ -1,7 +1,7 @@
 // An exception in a user's callback reaches the test, and does not affect a request.
 
 import { AsyncLocalStorage } from 'node:async_hooks'
-import t, { type Test } from 'tap'
+import { type Test, t } from '#tap'
 import type { Logger } from '../../../../src/index.ts'
 import { ErrorCode } from '../../../../src/protocol/errors.ts'
 import { isolateCallback } from '../../../../src/tools/embedded/checks/user-callback.ts'

@@ -1,6 +1,6 @@
 // Files that users have reported, at every entry point. A refusal writes nothing, and all of its advice works.
 import { gzipSync } from 'node:zlib'
-import t from 'tap'
+import { t } from '#tap'
 import type { RowOptions } from '../../../../src/tools/record-io/read/row-options.ts'
 import { type Outcome, startEntryPoints, TOPIC } from '../../../support/entry-points.ts'
 

@@ -1,6 +1,6 @@
 // The reader's guards are silent for ordinary data, and their errors have the line and advice that works.
 import * as fc from 'fast-check'
-import t from 'tap'
+import { t } from '#tap'
 import { parseRules } from '../../../../src/controller/rules/rules-file.ts'
 import { topicConfigs } from '../../../../src/metadata/config/topic-configs.ts'
 import { streamedText } from '../../../../src/tools/record-io/read/file-content.ts'

@@ -1,6 +1,6 @@
 // One random table, in every form in which people save it, gives the same records at every entry point.
 import { gzipSync } from 'node:zlib'
-import t from 'tap'
+import { t } from '#tap'
 import { seededRandom } from '../../../../src/env/random.ts'
 import type { RowOptions } from '../../../../src/tools/record-io/read/row-options.ts'
 import { type DataFile, type Outcome, startEntryPoints } from '../../../support/entry-points.ts'

@@ -1,5 +1,5 @@
 import { request } from 'node:http'
-import t from 'tap'
+import { t } from '#tap'
 import { tryBodies } from '../../../support/schema-registry/random-bodies.ts'
 import { RegistryFixture, V1 } from '../../../support/schema-registry/registry-fixture.ts'
 

@@ -1,4 +1,6 @@
-import t from 'tap'
+// @timeout 600
+
+import { t } from '#tap'
 import { registerConcurrently } from '../../../support/schema-registry/many-writers.ts'
 import { registryOn, startRegistry } from '../../../support/schema-registry/started-registry.ts'
 

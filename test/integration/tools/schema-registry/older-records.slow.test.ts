@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { RegistryFixture } from '../../../support/schema-registry/registry-fixture.ts'
 
 /** Keys as Confluent's registry wrote them before version 4: the same fields in another order. */

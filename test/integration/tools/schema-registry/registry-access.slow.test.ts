@@ -1,5 +1,5 @@
 import https from 'node:https'
-import t from 'tap'
+import { t } from '#tap'
 import { startCluster } from '../../../../src/index.ts'
 import { RegistryFixture } from '../../../support/schema-registry/registry-fixture.ts'
 

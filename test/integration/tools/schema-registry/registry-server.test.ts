@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { silentLogger } from '../../../../src/env/logger.ts'
 import { startBroker, startCluster } from '../../../../src/index.ts'
 import type { RegistryAccess } from '../../../../src/tools/schema-registry/http/access.ts'

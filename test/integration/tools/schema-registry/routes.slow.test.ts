@@ -1,4 +1,4 @@
-import t, { type Test } from 'tap'
+import { type Test, t } from '#tap'
 import { assertMatch, containing } from '../../../support/assert-match.ts'
 import { RegistryFixture, V1 } from '../../../support/schema-registry/registry-fixture.ts'
 

@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { apiVersions } from '../../../../src/broker/api/api-versions.ts'
 import { describeCluster } from '../../../../src/broker/api/describe-cluster.ts'
 import { metadata } from '../../../../src/broker/api/metadata.ts'

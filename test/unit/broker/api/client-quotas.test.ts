@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { describeClientQuotas } from '../../../../src/broker/api/describe-client-quotas.ts'
 import { denyingAuthorizer, sendRequest, servicesOf, stateOf } from '../admin-fixtures.ts'
 

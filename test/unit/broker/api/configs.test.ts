@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { alterConfigs } from '../../../../src/broker/api/alter-configs.ts'
 import { describeConfigs } from '../../../../src/broker/api/describe-configs.ts'
 import { incrementalAlterConfigs } from '../../../../src/broker/api/incremental-alter-configs.ts'

@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { fetch } from '../../../../src/broker/api/fetch.ts'
 import { FetchMemory } from '../../../../src/broker/fetch/fetch-memory.ts'
 import { FetchReader } from '../../../../src/broker/fetch/fetch-reader.ts'

@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { findCoordinator } from '../../../../src/broker/api/find-coordinator.ts'
 import { metadata } from '../../../../src/broker/api/metadata.ts'
 import type {

@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { describeCluster } from '../../../../src/broker/api/describe-cluster.ts'
 import { describeTopicPartitions } from '../../../../src/broker/api/describe-topic-partitions.ts'
 import { metadata } from '../../../../src/broker/api/metadata.ts'

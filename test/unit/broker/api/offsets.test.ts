@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { deleteRecords } from '../../../../src/broker/api/delete-records.ts'
 import { describeLogDirs } from '../../../../src/broker/api/describe-log-dirs.ts'
 import { describeProducers } from '../../../../src/broker/api/describe-producers.ts'

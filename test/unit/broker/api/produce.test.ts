@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { produce } from '../../../../src/broker/api/produce.ts'
 import { CLOSE_CONNECTION, NO_RESPONSE } from '../../../../src/network/handler.ts'
 import { ErrorCode } from '../../../../src/protocol/errors.ts'

@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { describeConfigs } from '../../../../src/broker/api/describe-configs.ts'
 import { assertMatch } from '../../../support/assert-match.ts'
 import {

@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { describeUserScramCredentials } from '../../../../src/broker/api/describe-user-scram-credentials.ts'
 import { MetadataState } from '../../../../src/metadata/metadata-state.ts'
 import type { RequestContext } from '../../../../src/network/handler.ts'

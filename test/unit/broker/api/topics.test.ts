@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { createPartitions } from '../../../../src/broker/api/create-partitions.ts'
 import { createTopics } from '../../../../src/broker/api/create-topics.ts'
 import { deleteTopics } from '../../../../src/broker/api/delete-topics.ts'

@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { fetch } from '../../../../src/broker/api/fetch.ts'
 import { produce } from '../../../../src/broker/api/produce.ts'
 import { ErrorCode } from '../../../../src/protocol/errors.ts'

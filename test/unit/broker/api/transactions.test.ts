@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { addOffsetsToTxn } from '../../../../src/broker/api/add-offsets-to-txn.ts'
 import { addPartitionsToTxn } from '../../../../src/broker/api/add-partitions-to-txn.ts'
 import { describeTransactions } from '../../../../src/broker/api/describe-transactions.ts'

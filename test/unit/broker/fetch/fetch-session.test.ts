@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { fetch } from '../../../../src/broker/api/fetch.ts'
 import { partitionKey, SessionPartition } from '../../../../src/broker/fetch/fetch-session.ts'
 import {

@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { FetcherSession } from '../../../../src/broker/replication/fetcher-session.ts'
 import { ErrorCode } from '../../../../src/protocol/errors.ts'
 

@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { emptyPartition } from '../../../../src/broker/fetch/fetch-partition.ts'
 import { ElectionHistory } from '../../../../src/broker/replication/election-history.ts'
 import {

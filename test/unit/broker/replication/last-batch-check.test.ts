@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { hasOtherLastBatch } from '../../../../src/broker/replication/last-batch-check.ts'
 import { setPartitionLeaderEpoch } from '../../../../src/protocol/records/batch.ts'
 import { buildBatch } from '../../../../src/protocol/records/builder.ts'

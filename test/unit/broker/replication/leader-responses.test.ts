@@ -1,5 +1,5 @@
 // A follower's handling of partition errors and empty responses from a scripted leader.
-import t from 'tap'
+import { t } from '#tap'
 import { emptyPartition } from '../../../../src/broker/fetch/fetch-partition.ts'
 import type { SessionRequest } from '../../../../src/broker/replication/fetcher-session.ts'
 import { ReplicaFetchers } from '../../../../src/broker/replication/replica-fetchers.ts'

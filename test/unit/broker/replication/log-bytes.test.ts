@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { LogBytes } from '../../../../src/broker/partition.ts'
 
 t.test('bytes are committed with the high watermark', async (t) => {

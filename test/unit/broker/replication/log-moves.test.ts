@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { alterReplicaLogDirs } from '../../../../src/broker/api/alter-replica-log-dirs.ts'
 import { describeLogDirs } from '../../../../src/broker/api/describe-log-dirs.ts'
 import { produce } from '../../../../src/broker/api/produce.ts'

@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { fetch } from '../../../../src/broker/api/fetch.ts'
 import { RACK_AWARE_SELECTOR } from '../../../../src/broker/replication/nearest-replica.ts'
 import { type Body, DataPlane, NODE_ID } from '../../../support/broker/data-plane-fixture.ts'

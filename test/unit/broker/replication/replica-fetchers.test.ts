@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { LATEST_VERSION } from '../../../../src/client/node-client.ts'
 import { SocketTransport } from '../../../../src/client/socket-transport.ts'
 import { seededRandom } from '../../../../src/env/random.ts'

@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import type { Partition } from '../../../../src/broker/partition.ts'
 import type { ElectionHistory } from '../../../../src/broker/replication/election-history.ts'
 import { TruncationGuard } from '../../../../src/broker/replication/truncation-guard.ts'

@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { DeadLetterQueue } from '../../../../src/broker/share/dead-letter-queue.ts'
 import type { DeadLetters } from '../../../../src/broker/share/dead-letter-records.ts'
 import { AcknowledgeType } from '../../../../src/broker/share/in-flight-records.ts'

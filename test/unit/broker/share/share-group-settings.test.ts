@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { DynamicBrokerConfig } from '../../../../src/broker/config/dynamic-broker-config.ts'
 import { ShareGroupSettings } from '../../../../src/broker/share/share-group-settings.ts'
 import { silentLogger } from '../../../../src/env/logger.ts'

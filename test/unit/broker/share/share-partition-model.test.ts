@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { AcknowledgeType } from '../../../../src/broker/share/in-flight-records.ts'
 import type { OffsetRange } from '../../../../src/broker/share/run-list.ts'
 import { type Random, seededRandom } from '../../../../src/env/random.ts'

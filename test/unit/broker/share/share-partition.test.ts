@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { AcknowledgeType } from '../../../../src/broker/share/in-flight-records.ts'
 import { ErrorCode } from '../../../../src/protocol/errors.ts'
 import { assertMatch } from '../../../support/assert-match.ts'

@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { ErrorCode } from '../../../../src/protocol/errors.ts'
 import { NODE_ID } from '../../../support/broker/data-plane-fixture.ts'
 import { batchOf } from '../../../support/broker/fetch-fixture.ts'

@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { AcknowledgeType } from '../../../../src/broker/share/in-flight-records.ts'
 import { Admin } from '../../../../src/tools/admin/admin.ts'
 import { BrokerParts } from '../../../../src/tools/embedded/nodes/broker-parts.ts'

@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { MarkerRouter } from '../../../../src/broker/transactions/marker-router.ts'
 import type {
   TransactionMarker,

@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { TransactionCoordinators } from '../../../../src/broker/transactions/transaction-coordinators.ts'
 import type { TransactionToAddTo } from '../../../../src/coordinator/transaction/added-partitions.ts'
 import { silentLogger } from '../../../../src/env/logger.ts'

@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { describeProducers } from '../../../../src/broker/api/describe-producers.ts'
 import { writeTxnMarkers } from '../../../../src/broker/api/write-txn-markers.ts'
 import { TransactionMarkers } from '../../../../src/broker/transactions/transaction-markers.ts'

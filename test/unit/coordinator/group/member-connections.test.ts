@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { ErrorCode } from '../../../../src/protocol/errors.ts'
 import { settle } from '../tracked-request.ts'
 import { type Member, memberOf, TestGroups } from './group-fixture.ts'

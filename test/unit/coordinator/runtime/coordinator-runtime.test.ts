@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { groupTombstone, offsetTombstone } from '../../../../src/coordinator/group/group-records.ts'
 import {
   MAX_UNCOMMITTED_RECORDS,

@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { groupTombstone } from '../../../../src/coordinator/group/group-records.ts'
 import {
   decodeCoordinatorRecord,

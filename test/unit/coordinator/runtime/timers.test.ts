@@ -1,4 +1,4 @@
-import { test } from 'tap'
+import { t } from '#tap'
 import { EMPTY_OUTCOME, type Operation } from '../../../../src/coordinator/runtime/state-machine.ts'
 import { PartitionTimers } from '../../../../src/coordinator/runtime/timers.ts'
 import { ManualClock } from '../../../support/storage/storage-fixture.ts'
@@ -18,7 +18,7 @@ function createFixture() {
   return { clock, fired, timers, schedule }
 }
 
-test('a repeatedly set timer fires once, at the last deadline', async (t) => {
+t.test('a repeatedly set timer fires once, at the last deadline', async (t) => {
   const { clock, fired, timers, schedule } = createFixture()
   for (let beat = 0; beat < 10; beat++) {
     schedule(45_000)
@@ -33,7 +33,7 @@ test('a repeatedly set timer fires once, at the last deadline', async (t) => {
   t.equal(clock.pendingTimers, 0)
 })
 
-test('a timer can be set to an earlier time than before', async (t) => {
+t.test('a timer can be set to an earlier time than before', async (t) => {
   const { clock, fired, schedule } = createFixture()
   schedule(45_000)
   schedule(10_000)
@@ -44,7 +44,7 @@ test('a timer can be set to an earlier time than before', async (t) => {
   t.strictSame(fired, [10_000])
 })
 
-test('a timer that was reset and cancelled never fires', async (t) => {
+t.test('a timer that was reset and cancelled never fires', async (t) => {
   const { clock, fired, timers, schedule } = createFixture()
   schedule(10_000)
   clock.advance(5000)
@@ -56,7 +56,7 @@ test('a timer that was reset and cancelled never fires', async (t) => {
   t.strictSame(fired, [])
 })
 
-test('a timer cancelled while its operation is queued does nothing', async (t) => {
+t.test('a timer cancelled while its operation is queued does nothing', async (t) => {
   const clock = new ManualClock()
   const waiting: Operation<void>[] = []
   const timers = new PartitionTimers((_key, _name, operation) => waiting.push(operation))
@@ -71,7 +71,7 @@ test('a timer cancelled while its operation is queued does nothing', async (t) =
   t.equal(hasRun, false)
 })
 
-test('clock lateness does not accumulate', async (t) => {
+t.test('clock lateness does not accumulate', async (t) => {
   const clock = new ManualClock()
   // Timers fire late, as on a busy machine.
   const late = {
@@ -96,7 +96,7 @@ test('clock lateness does not accumulate', async (t) => {
   t.ok(firedMs - lastMs <= 6020, `after ${firedMs - lastMs} ms`)
 })
 
-test('timers with different ids fire and are cancelled independently', async (t) => {
+t.test('timers with different ids fire and are cancelled independently', async (t) => {
   const { clock, timers } = createFixture()
   const ids = [
     SESSION,
@@ -124,7 +124,7 @@ test('timers with different ids fire and are cancelled independently', async (t)
   }
 })
 
-test('a renewed timer fires at the last deadline and can then be set again', async (t) => {
+t.test('a renewed timer fires at the last deadline and can then be set again', async (t) => {
   const { clock, timers } = createFixture()
   let fireCount = 0
   const renew = (delayMs: number) =>
@@ -143,7 +143,7 @@ test('a renewed timer fires at the last deadline and can then be set again', asy
   }
 })
 
-test('a postponed timer fires later with its original operation', async (t) => {
+t.test('a postponed timer fires later with its original operation', async (t) => {
   const { clock, fired, timers, schedule } = createFixture()
   schedule(10_000)
   clock.advance(4000)
@@ -154,17 +154,20 @@ test('a postponed timer fires later with its original operation', async (t) => {
   t.strictSame(fired, [14_000])
 })
 
-test('a timer cannot be postponed to an earlier time, to another clock, or after firing', async (t) => {
-  const { clock, fired, timers, schedule } = createFixture()
-  t.equal(timers.postpone(SESSION, clock, 10_000), false)
-  schedule(10_000)
-  t.equal(timers.postpone(SESSION, clock, 9999), false)
-  t.equal(timers.postpone(SESSION, new ManualClock(), 20_000), false)
-  clock.advance(10_000)
-  t.strictSame(fired, [10_000])
+t.test(
+  'a timer cannot be postponed to an earlier time, to another clock, or after firing',
+  async (t) => {
+    const { clock, fired, timers, schedule } = createFixture()
+    t.equal(timers.postpone(SESSION, clock, 10_000), false)
+    schedule(10_000)
+    t.equal(timers.postpone(SESSION, clock, 9999), false)
+    t.equal(timers.postpone(SESSION, new ManualClock(), 20_000), false)
+    clock.advance(10_000)
+    t.strictSame(fired, [10_000])
 
-  const waiting = new PartitionTimers(() => {})
-  waiting.set(SESSION, clock, 1, () => EMPTY_OUTCOME)
-  clock.advance(1)
-  t.equal(waiting.postpone(SESSION, clock, 10_000), false, 'the operation is already queued')
-})
+    const waiting = new PartitionTimers(() => {})
+    waiting.set(SESSION, clock, 1, () => EMPTY_OUTCOME)
+    clock.advance(1)
+    t.equal(waiting.postpone(SESSION, clock, 10_000), false, 'the operation is already queued')
+  },
+)

@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import type { ShareStateBatch } from '../../../../src/coordinator/share/persister.ts'
 import { ShareCoordinator } from '../../../../src/coordinator/share/share-coordinator.ts'
 import type { ShareCoordinatorConfig } from '../../../../src/coordinator/share/share-coordinator-config.ts'

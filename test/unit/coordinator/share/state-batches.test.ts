@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import type { ShareStateBatch } from '../../../../src/coordinator/share/persister.ts'
 import { combineBatches } from '../../../../src/coordinator/share/state-batches.ts'
 import { seededRandom } from '../../../../src/env/random.ts'

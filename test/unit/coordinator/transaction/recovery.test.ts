@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { ErrorCode, KafkaError } from '../../../../src/protocol/errors.ts'
 import { assertMatch } from '../../../support/assert-match.ts'
 import { settle, TrackedRequest } from '../tracked-request.ts'

@@ -1,7 +1,7 @@
 import fs from 'node:fs'
 import { join } from 'node:path'
 import { setImmediate } from 'node:timers/promises'
-import t from 'tap'
+import { t } from '#tap'
 import {
   AsyncFileDeleter,
   MAX_DELETIONS_IN_FLIGHT,

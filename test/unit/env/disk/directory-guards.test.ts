@@ -1,5 +1,5 @@
 import fs from 'node:fs'
-import t from 'tap'
+import { t } from '#tap'
 import { DIRECTORY_REMOVED } from '../../../../src/env/disk/disk.ts'
 import { NodeDisk } from '../../../../src/env/disk/node-disk.ts'
 import { completed } from '../../../../src/util/completed.ts'

@@ -3,13 +3,13 @@ import { once } from 'node:events'
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
-import t from 'tap'
+import { t } from '#tap'
 import { lockDirectory } from '../../../../src/env/disk/disk-lock.ts'
 import { containing } from '../../../support/assert-match.ts'
 import { type Teardown, temporaryDirectory } from '../../../support/teardown.ts'
 
 const MODULE = JSON.stringify(
-  new URL('../../../../src/env/disk/disk-lock.js', import.meta.url).href,
+  new URL('../../../../src/env/disk/disk-lock.ts', import.meta.url).href,
 )
 
 function directoryFor(t: Teardown, name = 'data'): string {

@@ -1,5 +1,5 @@
 import fs from 'node:fs'
-import t from 'tap'
+import { t } from '#tap'
 import type { DiskError } from '../../../../src/env/disk/disk.ts'
 import { NodeDisk } from '../../../../src/env/disk/node-disk.ts'
 import { temporaryDirectory } from '../../../support/teardown.ts'

@@ -1,5 +1,5 @@
 import fs from 'node:fs'
-import t, { type Test } from 'tap'
+import { type Test, t } from '#tap'
 import { NodeDisk } from '../../../../src/env/disk/node-disk.ts'
 import { completed } from '../../../../src/util/completed.ts'
 import { temporaryDirectory } from '../../../support/teardown.ts'

@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { OpenFiles } from '../../../../src/env/disk/open-files.ts'
 
 t.test('idle files are closed when the process runs out of descriptors', async (t) => {

@@ -1,5 +1,5 @@
 import fs from 'node:fs'
-import t from 'tap'
+import { t } from '#tap'
 import { NodeDisk } from '../../../../src/env/disk/node-disk.ts'
 import { PageCache } from '../../../../src/env/disk/page-cache.ts'
 import { temporaryDirectory } from '../../../support/teardown.ts'

@@ -1,6 +1,6 @@
 import fs from 'node:fs'
 import { join } from 'node:path'
-import t from 'tap'
+import { t } from '#tap'
 import { ensurePrivateFile } from '../../../../src/env/disk/private-file.ts'
 import { skipOnWindows } from '../../../support/platform.ts'
 import { temporaryDirectory } from '../../../support/teardown.ts'

@@ -1,5 +1,5 @@
 import fs from 'node:fs'
-import t, { type Test } from 'tap'
+import { type Test, t } from '#tap'
 import { DiskError, type DiskFile, type FileRegion } from '../../../../src/env/disk/disk.ts'
 import { NodeDisk } from '../../../../src/env/disk/node-disk.ts'
 import { OpenRegion, type ReadableFile } from '../../../../src/env/disk/open-region.ts'

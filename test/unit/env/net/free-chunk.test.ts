@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { freeChunk } from '../../../../src/env/net/free-chunk.ts'
 
 const CHUNK_BYTES = 64 * 1024

@@ -1,6 +1,6 @@
 import { once } from 'node:events'
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net'
-import t from 'tap'
+import { t } from '#tap'
 import { NodeSocket } from '../../../../src/env/net/node-socket.ts'
 import { seededRandom } from '../../../../src/env/random.ts'
 import { FrameReader } from '../../../../src/network/frame-reader.ts'

@@ -1,6 +1,6 @@
 import net from 'node:net'
 import type { NetworkInterfaceInfo } from 'node:os'
-import t from 'tap'
+import { t } from '#tap'
 import type { HttpHandler, HttpLimits } from '../../../../src/env/net/http.ts'
 import { isLocalPeer, withPeerFilter } from '../../../../src/env/net/local-peers.ts'
 import type { Network, NetworkSocket } from '../../../../src/env/net/network.ts'

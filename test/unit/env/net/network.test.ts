@@ -1,5 +1,5 @@
 import { connect } from 'node:net'
-import t from 'tap'
+import { t } from '#tap'
 import { MemoryNetwork } from '../../../../src/env/net/memory-network.ts'
 import { NetworkError, type NetworkSocket } from '../../../../src/env/net/network.ts'
 import { systemNetwork } from '../../../../src/env/net/node-network.ts'

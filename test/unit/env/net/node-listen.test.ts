@@ -1,6 +1,6 @@
 import { once } from 'node:events'
 import net from 'node:net'
-import t from 'tap'
+import { t } from '#tap'
 import { listen } from '../../../../src/env/net/node-listen.ts'
 
 /** Ignores socket errors, because a client can reset its connection. */

@@ -1,6 +1,6 @@
 import { once } from 'node:events'
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net'
-import t from 'tap'
+import { t } from '#tap'
 import { forwardEvents } from '../../../../src/env/net/node-socket.ts'
 import { until } from '../../../support/until.ts'
 

@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import type { SocketListener } from '../../../../src/env/net/network.ts'
 import { RECORD_BYTES, RecordGatherer } from '../../../../src/env/net/record-gatherer.ts'
 import { until } from '../../../support/until.ts'

@@ -4,7 +4,7 @@ import fs, { mkdtempSync, readdirSync, rmSync, statfsSync } from 'node:fs'
 import net from 'node:net'
 import { tmpdir } from 'node:os'
 import { Worker } from 'node:worker_threads'
-import t, { type Test } from 'tap'
+import { type Test, t } from '#tap'
 import { type Chunk, DiskError, type FileRegion } from '../../../../src/env/disk/disk.ts'
 import { NodeDisk } from '../../../../src/env/disk/node-disk.ts'
 import { silentLogger } from '../../../../src/env/logger.ts'
@@ -193,7 +193,7 @@ t.test('a segment that another program has shortened gets no region', withRegion
 })
 
 t.test('the probe causes no warning in a worker thread', withSendfile, async (t) => {
-  const diskUrl = new URL('../../../../src/env/disk/node-disk.js', import.meta.url)
+  const diskUrl = new URL('../../../../src/env/disk/node-disk.ts', import.meta.url)
   const script = `process.on('warning', (warning) => { throw warning })
     import(${JSON.stringify(diskUrl)}).then(({ NodeDisk }) => {
       const file = new NodeDisk().open(require('node:worker_threads').workerData, { create: true })

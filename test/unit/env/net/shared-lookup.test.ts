@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { shareLookups } from '../../../../src/env/net/shared-lookup.ts'
 
 t.test('concurrent lookups of a host share one call, whose result is not cached', async (t) => {

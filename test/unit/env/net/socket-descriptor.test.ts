@@ -2,7 +2,7 @@ import { once } from 'node:events'
 import fs from 'node:fs'
 import net from 'node:net'
 import tls from 'node:tls'
-import t, { type Test } from 'tap'
+import { type Test, t } from '#tap'
 import { descriptorOf } from '../../../../src/env/net/socket-descriptor.ts'
 import { isWindows, skipOnWindows } from '../../../support/platform.ts'
 

@@ -1,7 +1,7 @@
 import { once } from 'node:events'
 import { connect as connectPlain } from 'node:net'
 import { type ConnectionOptions, connect, createSecureContext, type TLSSocket } from 'node:tls'
-import t from 'tap'
+import { t } from '#tap'
 import type { NetworkError, NetworkSocket } from '../../../../src/env/net/network.ts'
 import { systemNetwork } from '../../../../src/env/net/node-network.ts'
 import type { ClientAuth } from '../../../../src/env/net/tls.ts'

@@ -12,7 +12,7 @@ import {
 } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import t, { type Test } from 'tap'
+import { type Test, t } from '#tap'
 import {
   CompiledScript,
   compileCacheDirectory,

@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { limitFromShell, maxOpenFiles } from '../../../../src/env/process/open-file-limit.ts'
 
 const skip = process.platform === 'win32' && 'Windows has no descriptor limit'

@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import t from 'tap'
+import { t } from '#tap'
 import { isAlive } from '../../../../src/env/process/processes.ts'
 import { skipUnlessLinux } from '../../../support/platform.ts'
 import { until } from '../../../support/until.ts'

@@ -1,5 +1,5 @@
 import { createContext, runInContext } from 'node:vm'
-import t from 'tap'
+import { t } from '#tap'
 import { findSandboxContext } from '../../../../src/env/process/sandbox-context.ts'
 
 t.test('this Node version reveals the context of a global object', async (t) => {

@@ -3,7 +3,7 @@ import { SourceMap } from 'node:module'
 import { fileURLToPath } from 'node:url'
 import { Script } from 'node:vm'
 import { transformSync } from 'esbuild'
-import t, { type Test } from 'tap'
+import { type Test, t } from '#tap'
 import { mapStackTraces, SourceMapIndex } from '../../../../src/env/process/stack-traces.ts'
 import { skipUnderWine } from '../../../support/platform.ts'
 

@@ -1,5 +1,5 @@
 import { setTimeout } from 'node:timers/promises'
-import t from 'tap'
+import { t } from '#tap'
 import { ExecutorFullError, type Job } from '../../../../src/env/threads/executor.ts'
 import {
   ThreadExecutor,

@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { EventLoopDelay } from '../../../../src/env/time/event-loop-delay.ts'
 import { until } from '../../../support/until.ts'
 

@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { seededRandom } from '../../../../src/env/random.ts'
 import type { Timer } from '../../../../src/env/time/clock.ts'
 import { VirtualClock } from '../../../../src/env/time/virtual-clock.ts'

@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { preciseNow } from '../../../../src/env/time/clock.ts'
 
 t.test('the precise time follows a step of the wall clock, but not its rounding', async (t) => {

@@ -1,5 +1,5 @@
 import { setImmediate } from 'node:timers/promises'
-import t from 'tap'
+import { t } from '#tap'
 import {
   type EventLoop,
   runInSlices,

@@ -1,5 +1,5 @@
 import { mkdirSync, writeFileSync } from 'node:fs'
-import t from 'tap'
+import { t } from '#tap'
 import { resolveConfigVariables } from '../../../../src/metadata/config/config-providers.ts'
 import { assertMatch } from '../../../support/assert-match.ts'
 import { temporaryDirectory } from '../../../support/teardown.ts'

@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { validateConfigs } from '../../../../src/controller/configs/config-validation.ts'
 import { BrokerConfig } from '../../../../src/metadata/config/broker-config.ts'
 import { brokerConfigs } from '../../../../src/metadata/config/broker-configs.ts'

@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { brokerConfigs } from '../../../../src/metadata/config/broker-configs.ts'
 import { Config } from '../../../../src/metadata/config/config.ts'
 import { singleNodeProperties } from '../../../../src/metadata/config/defaults.ts'

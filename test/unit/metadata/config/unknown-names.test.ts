@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { unknownNames } from '../../../../src/metadata/config/unknown-names.ts'
 
 t.test('recognizes listener and mechanism prefixes', async (t) => {

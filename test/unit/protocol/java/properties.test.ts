@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { parseProperties } from '../../../../src/protocol/java/properties.ts'
 
 t.test('a properties file is read as Java reads it', async (t) => {

@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { ErrorCode } from '../../../../src/protocol/errors.ts'
 import { NO_DIRECTORY_ID } from '../../../../src/raft/voter-set.ts'
 import { assertMatch } from '../../../support/assert-match.ts'

@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { type Random, seededRandom } from '../../../../src/env/random.ts'
 import { ErrorCode } from '../../../../src/protocol/errors.ts'
 import { RaftFault } from '../../../../src/raft/core/follower.ts'

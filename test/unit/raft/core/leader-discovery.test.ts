@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { ErrorCode } from '../../../../src/protocol/errors.ts'
 import { defaultRaftConfig } from '../../../../src/raft/core/replica.ts'
 import { fetchResponse, TestReplica } from '../../../support/raft/core/replica-fixture.ts'

@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { ErrorCode } from '../../../../src/protocol/errors.ts'
 import { NotLeaderError } from '../../../../src/raft/client.ts'
 import { RaftFault } from '../../../../src/raft/core/follower.ts'

@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import t from 'tap'
+import { t } from '#tap'
 import { ScenarioCluster } from './scenario-cluster.ts'
 
 // Runs the Raft scenarios in scenarios/. A line that starts with `>` is a command, and the indented

@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { ErrorCode } from '../../../../src/protocol/errors.ts'
 import { defaultRaftConfig } from '../../../../src/raft/core/replica.ts'
 import { encodeEntries, readControlState } from '../../../../src/raft/records.ts'

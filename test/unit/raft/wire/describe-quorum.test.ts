@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import type { RequestContext } from '../../../../src/network/handler.ts'
 import { encodeToBuffer } from '../../../../src/protocol/codec/index.ts'
 import { DescribeQuorumResponse } from '../../../../src/protocol/schema/describe-quorum.ts'

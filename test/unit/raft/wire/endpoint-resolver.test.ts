@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { NO_DIRECTORY_ID, type Voter, VoterSet } from '../../../../src/raft/voter-set.ts'
 import { EndpointResolver } from '../../../../src/raft/wire/endpoint-resolver.ts'
 

@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { decode, encodeToBuffer } from '../../../../src/protocol/codec/index.ts'
 import { ErrorCode } from '../../../../src/protocol/errors.ts'
 import { FetchResponse } from '../../../../src/protocol/schema/fetch.ts'

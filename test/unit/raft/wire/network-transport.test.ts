@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { silentLogger } from '../../../../src/env/logger.ts'
 import { parseBootstrapServers } from '../../../../src/raft/bootstrap-servers.ts'
 import { VoterSet } from '../../../../src/raft/voter-set.ts'

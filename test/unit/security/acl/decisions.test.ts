@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs'
-import t from 'tap'
+import { t } from '#tap'
 import { firstDifference } from '../../../support/authorizer/decisions.ts'
 import { querySets } from '../../../support/authorizer/queries.ts'
 

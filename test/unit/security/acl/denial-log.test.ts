@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { silentLogger } from '../../../../src/env/logger.ts'
 import { VirtualClock } from '../../../../src/env/time/virtual-clock.ts'
 import {

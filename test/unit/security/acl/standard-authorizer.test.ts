@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { type Acl, AclIndex } from '../../../../src/metadata/acl-index.ts'
 import { StandardAuthorizer } from '../../../../src/security/acl/standard-authorizer.ts'
 import {

@@ -2,7 +2,7 @@ import { X509Certificate } from 'node:crypto'
 import { once } from 'node:events'
 import type { AddressInfo } from 'node:net'
 import { connect, createServer } from 'node:tls'
-import t, { type Test } from 'tap'
+import { type Test, t } from '#tap'
 import type { Identity } from '../../../../src/security/authority/authority.ts'
 import { Authority, EXPIRED_VALIDITY } from '../../../../src/security/authority/authority.ts'
 

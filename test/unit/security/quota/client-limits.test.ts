@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { quotaEntity } from '../../../../src/metadata/client-quota.ts'
 import { ClientLimits } from '../../../../src/security/quota/client-limits.ts'
 import { ClientUsage, MAX_CLIENTS } from '../../../../src/security/quota/client-usage.ts'

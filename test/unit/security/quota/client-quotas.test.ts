@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { BrokerConfig } from '../../../../src/metadata/config/broker-config.ts'
 import { singleNodeProperties } from '../../../../src/metadata/config/defaults.ts'
 import { MetadataState } from '../../../../src/metadata/metadata-state.ts'

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import t from 'tap'
+import { t } from '#tap'
 import { TokenBucket } from '../../../../src/security/quota/mutation-quota.ts'
 import { SampledRate } from '../../../../src/util/sampled-rate.ts'
 

@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { parseInitialResponse } from '../../../../src/security/sasl/oauth/initial-response.ts'
 import { extensionOf, parseClientFirst } from '../../../../src/security/sasl/scram/messages.ts'
 

@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs'
-import t from 'tap'
+import { t } from '#tap'
 import { systemRandom } from '../../../../src/env/random.ts'
 import { looksLikeToken } from '../../../../src/protocol/mistakes/credentials.ts'
 import { iamExchange } from '../../../../src/security/sasl/iam/exchange.ts'

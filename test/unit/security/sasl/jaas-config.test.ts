@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs'
-import t from 'tap'
+import { t } from '#tap'
 import { parseJaasConfig, parseJaasFile } from '../../../../src/security/sasl/jaas-config.ts'
 
 type ParseResult = { readonly name: string; readonly options: Record<string, string> } | string

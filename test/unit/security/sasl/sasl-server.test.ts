@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { saslAuthenticate } from '../../../../src/broker/api/sasl-authenticate.ts'
 import { saslHandshake } from '../../../../src/broker/api/sasl-handshake.ts'
 import { type Logger, silentLogger } from '../../../../src/env/logger.ts'

@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { seededRandom } from '../../../../src/env/random.ts'
 import { saltedPassword } from '../../../../src/security/sasl/scram/formulas.ts'
 import { parseScramArgument } from '../../../../src/security/sasl/scram/scram-argument.ts'

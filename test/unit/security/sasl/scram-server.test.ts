@@ -1,5 +1,5 @@
 import { createHash, createHmac } from 'node:crypto'
-import t from 'tap'
+import { t } from '#tap'
 import { systemRandom } from '../../../../src/env/random.ts'
 import { scramServer } from '../../../../src/security/sasl/scram/server.ts'
 

@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import t from 'tap'
+import { t } from '#tap'
 import { silentLogger } from '../../../../src/env/logger.ts'
 import { systemRandom } from '../../../../src/env/random.ts'
 import { systemClocks } from '../../../../src/env/time/clock.ts'

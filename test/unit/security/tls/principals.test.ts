@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import t from 'tap'
+import { t } from '#tap'
 import { distinguishedName } from '../../../../src/security/tls/distinguished-name.ts'
 import { PrincipalMapping } from '../../../../src/security/tls/principal-mapping.ts'
 import { nameOf } from '../../../../src/security/x509/certificate.ts'

@@ -1,7 +1,7 @@
 import { X509Certificate } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import t from 'tap'
+import { t } from '#tap'
 import { readStore } from '../../../../src/security/tls/configured-stores.ts'
 import { subjectName } from '../../../../src/security/tls/distinguished-name.ts'
 import type { KeyStore } from '../../../../src/security/tls/stores/key-store.ts'

@@ -1,6 +1,6 @@
 import { X509Certificate } from 'node:crypto'
 import forge from 'node-forge'
-import t from 'tap'
+import { t } from '#tap'
 import { Authority } from '../../../../src/security/authority/authority.ts'
 import { truststore } from '../../../../src/security/tls/stores/truststore.ts'
 

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto'
-import t from 'tap'
+import { t } from '#tap'
 import { MemoryDisk } from '../../../../src/env/disk/memory-disk.ts'
 import { seededRandom } from '../../../../src/env/random.ts'
 import {

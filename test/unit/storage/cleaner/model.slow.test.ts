@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { MemoryDisk } from '../../../../src/env/disk/memory-disk.ts'
 import { type Random, seededRandom } from '../../../../src/env/random.ts'
 import { CompressionType } from '../../../../src/protocol/records/batch.ts'

@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { type DiskCallback, DiskError } from '../../../../src/env/disk/disk.ts'
 import { MemoryDisk } from '../../../../src/env/disk/memory-disk.ts'
 import { DEFAULT_CLEANER_CONFIG } from '../../../../src/storage/cleaner/cleaner-config.ts'

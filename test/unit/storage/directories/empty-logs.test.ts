@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { seededRandom } from '../../../../src/env/random.ts'
 import { SimulatedMachine } from '../../../support/storage/simulated-machine.ts'
 import { logConfig, namesIn, TOPIC_ID } from '../../../support/storage/storage-fixture.ts'

@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { ErrorCode, KafkaError } from '../../../../src/protocol/errors.ts'
 import { CommitQueue } from '../../../../src/storage/log/commit-queue.ts'
 import { ManualClock } from '../../../support/storage/storage-fixture.ts'

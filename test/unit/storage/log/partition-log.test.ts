@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { MemoryDisk } from '../../../../src/env/disk/memory-disk.ts'
 import { ErrorCode } from '../../../../src/protocol/errors.ts'
 import { CompressionType } from '../../../../src/protocol/records/batch.ts'

@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { ErrorCode, type KafkaError } from '../../../../src/protocol/errors.ts'
 import { buildEndTxnMarker, ControlRecordType } from '../../../../src/protocol/records/index.ts'
 import type { LogManagerOptions } from '../../../../src/storage/directories/log-manager.ts'

@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { MemoryDisk } from '../../../../src/env/disk/memory-disk.ts'
 import { scanBatches } from '../../../../src/storage/segment/batch-scan.ts'
 import { batchOf, MEGABYTE } from '../../../support/storage/storage-fixture.ts'

@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import type { DiskCallback, DiskFile } from '../../../../src/env/disk/disk.ts'
 import { MemoryDisk } from '../../../../src/env/disk/memory-disk.ts'
 import { buildBatch } from '../../../../src/protocol/records/builder.ts'

@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { ErrorCode, type KafkaError } from '../../../../src/protocol/errors.ts'
 import {
   CompressionType,

@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { MAX_RECORDS_PER_USER_OP } from '../../../../src/controller/decision.ts'
 import type { CreateTopicsRequest } from '../../../../src/protocol/schema/create-topics.ts'
 import { Admin } from '../../../../src/tools/admin/admin.ts'

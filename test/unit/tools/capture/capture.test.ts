@@ -1,6 +1,6 @@
 import { setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'
-import t from 'tap'
+import { t } from '#tap'
 import { ApiKey } from '../../../../src/protocol/api-keys.ts'
 import { encodeResponseFrame } from '../../../../src/protocol/codec/headers.ts'
 import { FetchResponse } from '../../../../src/protocol/schema/fetch.ts'

@@ -1,5 +1,5 @@
 import * as fc from 'fast-check'
-import t from 'tap'
+import { t } from '#tap'
 import type { Exchange, SentResponse } from '../../../../src/network/interceptor.ts'
 import { ApiKey, type ApiName } from '../../../../src/protocol/api-keys.ts'
 import { apis } from '../../../../src/protocol/apis.ts'

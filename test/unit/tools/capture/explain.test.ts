@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { encodeRequestFrame, encodeResponseFrame } from '../../../../src/protocol/codec/headers.ts'
 import { AlterConfigsRequest } from '../../../../src/protocol/schema/alter-configs.ts'
 import { ApiVersionsResponse } from '../../../../src/protocol/schema/api-versions.ts'

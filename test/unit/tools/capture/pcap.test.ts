@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { ApiKey } from '../../../../src/protocol/api-keys.ts'
 import { encodeResponseFrame } from '../../../../src/protocol/codec/headers.ts'
 import { MetadataResponse } from '../../../../src/protocol/schema/metadata.ts'

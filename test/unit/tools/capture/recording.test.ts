@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import type { FrameListener } from '../../../../src/network/frame-listener.ts'
 import { ApiKey } from '../../../../src/protocol/api-keys.ts'
 import { type CaptureSource, Recording } from '../../../../src/tools/capture/recording.ts'

@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { ApiKey } from '../../../../src/protocol/api-keys.ts'
 import { type Api, apis } from '../../../../src/protocol/apis.ts'
 import type { AnyField, Fields } from '../../../../src/protocol/codec/field.ts'

@@ -1,6 +1,6 @@
 // Checks every command against the section "Conventions" of docs/reference/cli.md.
 import { readFileSync } from 'node:fs'
-import t from 'tap'
+import { t } from '#tap'
 import { completion } from '../../../../src/tools/cli/completion.ts'
 import { PHRASES, synonymsOf } from '../../../../src/tools/cli/parsing/command-aliases.ts'
 import { spellingEntries } from '../../../../src/tools/cli/parsing/options.ts'

@@ -1,7 +1,7 @@
 // Checks that the options that a command declares are those that it reads.
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import t from 'tap'
+import { t } from '#tap'
 import { type CommandContext, withOptions } from '../../../../src/tools/cli/context/command.ts'
 import {
   type Flag,

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import * as fc from 'fast-check'
-import t from 'tap'
+import { t } from '#tap'
 import { FittedTable } from '../../../../src/tools/cli/terminal/fitted-table.ts'
 import { table } from '../../../../src/tools/cli/terminal/table.ts'
 import { textWidth } from '../../../../src/tools/cli/terminal/text-width.ts'

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { posix } from 'node:path'
-import t from 'tap'
+import { t } from '#tap'
 import { completion } from '../../../../src/tools/cli/completion.ts'
 import { UsageError } from '../../../../src/tools/cli/parsing/usage.ts'
 import {

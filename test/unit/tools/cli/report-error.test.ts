@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { reportError } from '../../../../src/tools/cli/report-error.ts'
 import { addToMessage, withAdvice } from '../../../../src/util/error-message.ts'
 

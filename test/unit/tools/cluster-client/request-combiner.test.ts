@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import type { TopicPartition } from '../../../../src/protocol/topic-partition.ts'
 import { inOrderOf } from '../../../../src/tools/cluster-client/partition-query.ts'
 import { RequestCombiner } from '../../../../src/tools/cluster-client/request-combiner.ts'

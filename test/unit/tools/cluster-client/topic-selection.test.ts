@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { selectTopics } from '../../../../src/tools/cluster-client/topic-selection.ts'
 
 const EXISTING = [

@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { type AclRow, searchAcls } from '../../../../src/tools/console/acl-search.ts'
 
 function rule(text: string): AclRow {

@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { seededRandom } from '../../../../src/env/random.ts'
 import { mergeByTime } from '../../../../src/tools/console/topics/merge-by-time.ts'
 

@@ -1,5 +1,5 @@
 import { gunzipSync } from 'node:zlib'
-import t from 'tap'
+import { t } from '#tap'
 import { pageFiles } from '../../../../src/tools/console/page.ts'
 
 /** Limit for the total gzipped size of the static files. */

@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { limitOverview, MAX_LISTED } from '../../../../src/tools/console/transactions/limit.ts'
 import type { TransactionsOverview } from '../../../../src/tools/diagnostics/diagnosis/evidence/transactions.ts'
 

@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import type { Part } from '../../../../src/tools/capture/explain/explain.ts'
 import type { FieldView } from '../../../../src/tools/console/reference/views.ts'
 import {

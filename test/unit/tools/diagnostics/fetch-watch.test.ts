@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import type { Clock } from '../../../../src/env/time/clock.ts'
 import type { Peer, RequestContext } from '../../../../src/network/handler.ts'
 import type { Exchange } from '../../../../src/network/interceptor.ts'

@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import type { RequestContext } from '../../../../src/network/handler.ts'
 import { ApiKey } from '../../../../src/protocol/api-keys.ts'
 import { ZERO_UUID } from '../../../../src/protocol/codec/index.ts'

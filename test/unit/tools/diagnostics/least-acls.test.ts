@@ -1,5 +1,5 @@
-import t from 'tap'
 import { parse } from 'yaml'
+import { t } from '#tap'
 import { aclName } from '../../../../src/security/acl/acl-codes.ts'
 import { AclOperation, ResourceType } from '../../../../src/security/authorizer.ts'
 import {

@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { ConfigResourceType } from '../../../../src/metadata/config/resource.ts'
 import { PrometheusText } from '../../../../src/tools/diagnostics/metrics/prometheus-text.ts'
 import { replicaMetrics } from '../../../../src/tools/diagnostics/metrics/replica-metrics.ts'

@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { RecordState, Run } from '../../../../src/broker/share/run-list.ts'
 import { ShareHistory } from '../../../../src/tools/diagnostics/share-history.ts'
 import { assertMatch } from '../../../support/assert-match.ts'

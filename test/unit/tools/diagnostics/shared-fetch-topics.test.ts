@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { SharedFetchTopics } from '../../../../src/tools/diagnostics/shared-fetch-topics.ts'
 
 const entry = (topic: string, indexes: number[], fetchOffset = 0) => ({

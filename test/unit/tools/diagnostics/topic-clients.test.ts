@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { mergeReaders } from '../../../../src/tools/diagnostics/diagnosis/topic-clients/merge-readers.ts'
 import {
   coverageSentences,

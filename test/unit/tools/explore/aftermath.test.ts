@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import type { EndState } from '../../../../src/tools/explore/evidence/end-state.ts'
 import { STUCK_MS, watchAftermath } from '../../../../src/tools/explore/trial/aftermath.ts'
 import type { Observation, Probe } from '../../../../src/tools/explore/trial/probe.ts'

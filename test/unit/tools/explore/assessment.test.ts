@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import type { EndState, PartitionState } from '../../../../src/tools/explore/evidence/end-state.ts'
 import type { Step } from '../../../../src/tools/explore/evidence/traffic.ts'
 import type { ExploreDoubt } from '../../../../src/tools/explore/exploration.ts'

@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { Candidates } from '../../../../src/tools/explore/planning/candidates.ts'
 import { planId } from '../../../../src/tools/explore/planning/plan.ts'
 import type { TrialRecord } from '../../../../src/tools/explore/trial/trial.ts'

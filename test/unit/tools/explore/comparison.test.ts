@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import type { RecordView } from '../../../../src/tools/admin/views.ts'
 import { compare } from '../../../../src/tools/explore/comparison/comparison.ts'
 import { fieldsOf } from '../../../../src/tools/explore/comparison/result-matching.ts'

@@ -1,5 +1,5 @@
 import { setImmediate } from 'node:timers/promises'
-import t from 'tap'
+import { t } from '#tap'
 import { CLOSE_CONNECTION } from '../../../../src/network/handler.ts'
 import type { Exchange, Proceed } from '../../../../src/network/interceptor.ts'
 import { ApiKey, apiName } from '../../../../src/protocol/api-keys.ts'

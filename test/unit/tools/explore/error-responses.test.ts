@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import type { Exchange } from '../../../../src/network/interceptor.ts'
 import { ApiKey } from '../../../../src/protocol/api-keys.ts'
 import { errorName, type KafkaError } from '../../../../src/protocol/errors.ts'

@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { type ExploreOptions, explore } from '../../../../src/index.ts'
 import {
   describePlan,

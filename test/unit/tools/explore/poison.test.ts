@@ -1,5 +1,5 @@
 import { isUtf8 } from 'node:buffer'
-import t from 'tap'
+import { t } from '#tap'
 import { poisoned, poisonKindsFor } from '../../../../src/tools/explore/disturbances/poison.ts'
 
 const damaged = (value: Buffer | null) =>

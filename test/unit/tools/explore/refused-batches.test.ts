@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { buildBatch } from '../../../../src/protocol/records/index.ts'
 import type { ProduceRequest } from '../../../../src/protocol/schema/produce.ts'
 import { RefusedBatches } from '../../../../src/tools/explore/disturbances/refused-batches.ts'

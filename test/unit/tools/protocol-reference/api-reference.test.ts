@@ -1,5 +1,5 @@
 import { readdirSync, readFileSync } from 'node:fs'
-import t from 'tap'
+import { t } from '#tap'
 import { ApiKey, type ApiName } from '../../../../src/protocol/api-keys.ts'
 import { apis } from '../../../../src/protocol/apis.ts'
 import { includes } from '../../../../src/protocol/codec/index.ts'

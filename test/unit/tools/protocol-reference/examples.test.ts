@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { apis } from '../../../../src/protocol/apis.ts'
 import { annotateRequest, annotateResponse } from '../../../../src/tools/capture/annotate/frame.ts'
 import { apiExample } from '../../../../src/tools/protocol-reference/index.ts'

@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { apis } from '../../../../src/protocol/apis.ts'
 import { apiTexts } from '../../../../src/tools/protocol-reference/apis.ts'
 import { fieldPaths, keyOf, sharedTexts } from '../../../../src/tools/protocol-reference/fields.ts'

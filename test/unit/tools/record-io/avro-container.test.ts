@@ -1,5 +1,5 @@
 import { constants, deflateRawSync } from 'node:zlib'
-import t from 'tap'
+import { t } from '#tap'
 import { DEFAULT_LIMITS } from '../../../../src/tools/record-io/read/read-limits.ts'
 import { recordFile } from '../../../../src/tools/record-io/read/record-file.ts'
 import { BinaryWriter } from '../../../../src/tools/schema-registry/avro/binary-writer.ts'

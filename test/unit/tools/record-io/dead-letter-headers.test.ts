@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { originOf } from '../../../../src/tools/record-io/write/dead-letter-headers.ts'
 
 const originIn = (headers: Readonly<Record<string, string>>) =>

@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { obstacleFinder } from '../../../../src/tools/record-io/display/filter-obstacle.ts'
 import type { Condition } from '../../../../src/tools/record-io/display/record-filter.ts'
 import {

@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { FormattedNumbers } from '../../../../src/tools/record-io/values/formatted-numbers.ts'
 
 function normalize(...texts: string[]): string[] {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import * as fc from 'fast-check'
-import t from 'tap'
+import { t } from '#tap'
 import { JsonScanner } from '../../../../src/tools/record-io/json/json-scanner.ts'
 import { EXACT_JSON } from '../../../../src/tools/record-io/values/exact-records.ts'
 import { textOf } from '../../../../src/tools/record-io/values/operand.ts'

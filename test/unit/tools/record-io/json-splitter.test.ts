@@ -1,5 +1,5 @@
 import * as fc from 'fast-check'
-import t from 'tap'
+import { t } from '#tap'
 import { runToCompletion } from '../../../../src/env/time/scheduler.ts'
 import { jsonItems, parseItem } from '../../../../src/tools/record-io/json/json-lines.ts'
 import {

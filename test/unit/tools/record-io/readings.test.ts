@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { UPLOAD_LIMITS } from '../../../../src/tools/record-io/read/read-limits.ts'
 import { type FileOptions, recordFile } from '../../../../src/tools/record-io/read/record-file.ts'
 import {

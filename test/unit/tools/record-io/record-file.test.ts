@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { recordFile } from '../../../../src/tools/record-io/read/record-file.ts'
 
 async function values(content: string | Buffer, options: object = {}): Promise<string[]> {

@@ -1,4 +1,4 @@
-import t, { type Test } from 'tap'
+import { type Test, t } from '#tap'
 import { inlineExecutor } from '../../../../src/env/threads/executor.ts'
 import {
   type Condition,

@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { ResendSelection } from '../../../../src/tools/record-io/write/resend-selection.ts'
 
 const LIMIT = /exceeds the limit of 100000 records or 256 MiB/

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import * as fc from 'fast-check'
-import t from 'tap'
+import { t } from '#tap'
 import type {
   RecordSource,
   SourceRecord,

@@ -1,5 +1,5 @@
 import { Ajv2020 } from 'ajv/dist/2020.js'
-import t from 'tap'
+import { t } from '#tap'
 import { inlineExecutor } from '../../../../src/env/threads/executor.ts'
 import { schemaSerializer } from '../../../../src/tools/record-io/schemas/schema-serializer.ts'
 import { Formats } from '../../../../src/tools/schema-registry/formats.ts'

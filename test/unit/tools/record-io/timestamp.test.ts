@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { timestampMs } from '../../../../src/tools/record-io/values/timestamp.ts'
 
 t.test('each stated format gives the same instant', async (t) => {

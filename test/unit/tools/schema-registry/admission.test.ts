@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { requireTrustedHost } from '../../../../src/tools/schema-registry/http/access.ts'
 
 const client = { address: '127.0.0.1', certificate: undefined }

@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { schemaTypeOfFile } from '../../../../src/tools/schema-registry/file-type.ts'
 
 t.test('the top-level type identifies Avro, and otherwise the extension decides', async (t) => {

@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { Formats } from '../../../../src/tools/schema-registry/formats.ts'
 import type { SchemaType } from '../../../../src/tools/schema-registry/model.ts'
 

@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { silentLogger } from '../../../../src/env/logger.ts'
 import { systemClocks } from '../../../../src/env/time/clock.ts'
 import { ErrorCode, KafkaError } from '../../../../src/protocol/errors.ts'

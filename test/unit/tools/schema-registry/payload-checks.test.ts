@@ -1,5 +1,5 @@
 import { BinaryWriter, WireType } from '@bufbuild/protobuf/wire'
-import t from 'tap'
+import { t } from '#tap'
 import {
   ExecutorFullError,
   inlineExecutor,

@@ -1,5 +1,5 @@
 import { BinaryWriter, WireType } from '@bufbuild/protobuf/wire'
-import t from 'tap'
+import { t } from '#tap'
 import { inlineExecutor, JobTimeoutError } from '../../../../src/env/threads/executor.ts'
 import { Formats } from '../../../../src/tools/schema-registry/formats.ts'
 import type { SchemaType } from '../../../../src/tools/schema-registry/model.ts'

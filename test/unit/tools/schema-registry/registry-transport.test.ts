@@ -1,7 +1,7 @@
 import { once } from 'node:events'
 import { createServer, type ServerResponse } from 'node:http'
 import type { AddressInfo } from 'node:net'
-import t from 'tap'
+import { t } from '#tap'
 import { seededRandom } from '../../../../src/env/random.ts'
 import { type Clock, systemClock } from '../../../../src/env/time/clock.ts'
 import { RegistryTransport } from '../../../../src/tools/schema-registry/registry-transport.ts'

@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { type Clock, promptClock } from '../../../../src/env/time/clock.ts'
 import { serializeResponse } from '../../../../src/tools/schema-registry/http/response-body.ts'
 

@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { inlineExecutor } from '../../../../src/env/threads/executor.ts'
 import { Formats } from '../../../../src/tools/schema-registry/formats.ts'
 import type { SchemaType } from '../../../../src/tools/schema-registry/model.ts'

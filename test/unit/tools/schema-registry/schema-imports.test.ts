@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { importsOf } from '../../../../src/tools/schema-registry/schema-imports.ts'
 
 t.test('a JSON Schema does not import itself', async (t) => {

@@ -1,5 +1,5 @@
 import { setImmediate } from 'node:timers/promises'
-import t from 'tap'
+import { t } from '#tap'
 import { TopicQueues } from '../../../../src/tools/schema-registry/validation/topic-queues.ts'
 
 t.test('checks run in order within a topic, and for a limited number of topics', async (t) => {

@@ -10,7 +10,7 @@ import {
   writeFileSync,
 } from 'node:fs'
 import { join } from 'node:path'
-import t, { type Test } from 'tap'
+import { type Test, t } from '#tap'
 import { systemClock } from '../../../../../src/env/time/clock.ts'
 import { type RunningBroker, startBroker, startCluster } from '../../../../../src/index.ts'
 import { batchesOf, buildBatch, recordsOf } from '../../../../../src/protocol/records/index.ts'

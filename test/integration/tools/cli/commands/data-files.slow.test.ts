@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import * as fc from 'fast-check'
-import t from 'tap'
+import { t } from '#tap'
 import { startBroker } from '../../../../../src/index.ts'
 import { ControlClient } from '../../../../../src/tools/cli/context/control-client.ts'
 import { runCommand } from '../../../../../src/tools/cli/run.ts'

@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { startBroker } from '../../../../../src/index.ts'
 import { completion } from '../../../../../src/tools/cli/completion.ts'
 import { runCommand } from '../../../../../src/tools/cli/run.ts'

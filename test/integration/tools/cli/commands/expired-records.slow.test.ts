@@ -1,7 +1,7 @@
 // No import, generator or seed succeeds if the next retention check would undo it.
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import t, { type Test } from 'tap'
+import { type Test, t } from '#tap'
 import { type BrokerOptions, startBroker } from '../../../../../src/index.ts'
 import { runCommand } from '../../../../../src/tools/cli/run.ts'
 import { KAFKA_EXPIRATION } from '../../../../../src/tools/embedded/options/expiration.ts'

@@ -1,7 +1,7 @@
 // Everyday tasks, written as a user of rpk, kcat or kafkactl would.
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import t from 'tap'
+import { t } from '#tap'
 import { type BrokerOptions, startBroker } from '../../../../../src/index.ts'
 import { runCommand } from '../../../../../src/tools/cli/run.ts'
 import { assertMatch } from '../../../../support/assert-match.ts'

@@ -1,5 +1,5 @@
 // The number of records that the commands print, and results that exceed what they hold in memory.
-import t from 'tap'
+import { t } from '#tap'
 import { startBroker } from '../../../../../src/index.ts'
 import { LazyConnections } from '../../../../../src/tools/cli/context/connections.ts'
 import { runCommand } from '../../../../../src/tools/cli/run.ts'

@@ -1,5 +1,5 @@
 import { join } from 'node:path'
-import t, { type Test } from 'tap'
+import { type Test, t } from '#tap'
 import { type RunningBroker, startBroker, startCluster } from '../../../../../src/index.ts'
 import type { ApiName } from '../../../../../src/protocol/api-keys.ts'
 import { runCommand } from '../../../../../src/tools/cli/run.ts'

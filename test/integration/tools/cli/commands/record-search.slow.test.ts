@@ -1,5 +1,5 @@
 import { Kafka } from 'kafkajs'
-import t, { type Test } from 'tap'
+import { type Test, t } from '#tap'
 import { seededRandom } from '../../../../../src/env/random.ts'
 import { type Seed, startBroker } from '../../../../../src/index.ts'
 import { runCommand } from '../../../../../src/tools/cli/run.ts'

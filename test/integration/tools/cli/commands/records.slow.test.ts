@@ -1,6 +1,6 @@
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import t from 'tap'
+import { t } from '#tap'
 import { type RunningBroker, startBroker } from '../../../../../src/index.ts'
 import {
   JoinGroupRequest,

@@ -1,5 +1,5 @@
 import { join } from 'node:path'
-import t from 'tap'
+import { t } from '#tap'
 import { startBroker } from '../../../../../src/index.ts'
 import { runCommand } from '../../../../../src/tools/cli/run.ts'
 import { directoryWith } from '../../../../support/files.ts'

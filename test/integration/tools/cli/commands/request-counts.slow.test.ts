@@ -1,5 +1,5 @@
 // The requests of a command must not grow faster than its job.
-import t from 'tap'
+import { t } from '#tap'
 import { DEFAULT_MAX_IN_FLIGHT } from '../../../../../src/client/socket-transport.ts'
 import type { RunningBroker, Seed } from '../../../../../src/index.ts'
 import type { MetadataRequest } from '../../../../../src/protocol/schema/metadata.ts'

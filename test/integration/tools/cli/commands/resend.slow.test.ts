@@ -1,5 +1,5 @@
 import { join } from 'node:path'
-import t from 'tap'
+import { t } from '#tap'
 import { type RunningBroker, startBroker } from '../../../../../src/index.ts'
 import { runCommand } from '../../../../../src/tools/cli/run.ts'
 import { binaryInteger } from '../../../../../src/tools/record-io/write/dead-letter-headers.ts'

@@ -2,7 +2,7 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { Kafka, logLevel } from 'kafkajs'
-import t, { type Test } from 'tap'
+import { type Test, t } from '#tap'
 import { silentLogger } from '../../../../../src/env/logger.ts'
 import { type BrokerOptions, startBroker, startCluster } from '../../../../../src/index.ts'
 import { runCommand } from '../../../../../src/tools/cli/run.ts'

@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { systemClock } from '../../../../../src/env/time/clock.ts'
 import { type RunningBroker, startBroker } from '../../../../../src/index.ts'
 import { GROUPS_PER_SLICE } from '../../../../../src/tools/admin/inspect/topic-groups.ts'

@@ -1,7 +1,7 @@
 // Tables as spreadsheets save them, loaded through a schema by an import, a seed and the console.
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import t from 'tap'
+import { t } from '#tap'
 import { silentLogger } from '../../../../../src/env/logger.ts'
 import { startBroker } from '../../../../../src/index.ts'
 import { runCommand } from '../../../../../src/tools/cli/run.ts'

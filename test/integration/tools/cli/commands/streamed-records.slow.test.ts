@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict'
 import { PassThrough } from 'node:stream'
 import * as fc from 'fast-check'
-import t from 'tap'
+import { t } from '#tap'
 import { startBroker } from '../../../../../src/index.ts'
 import type { ProduceRequest } from '../../../../../src/protocol/schema/produce.ts'
 import type { CommandHost } from '../../../../../src/tools/cli/context/command.ts'

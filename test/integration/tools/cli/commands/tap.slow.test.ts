@@ -1,5 +1,5 @@
 import net from 'node:net'
-import t from 'tap'
+import { t } from '#tap'
 import { silentLogger } from '../../../../../src/env/logger.ts'
 import { startBroker, startCluster } from '../../../../../src/index.ts'
 import { openTap } from '../../../../../src/tools/cli/commands/traffic/open-tap.ts'

@@ -1,5 +1,5 @@
 // The reading commands with the resets, the faults and the control API of a test broker.
-import t, { type Test } from 'tap'
+import { type Test, t } from '#tap'
 import { startBroker } from '../../../../../src/index.ts'
 import { runCommand } from '../../../../../src/tools/cli/run.ts'
 import { until } from '../../../../support/until.ts'

@@ -1,7 +1,7 @@
 // The rules for times at every entry point. The command simulation covers generated timestamps.
 import { rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import t, { type Test } from 'tap'
+import { type Test, t } from '#tap'
 import { startBroker } from '../../../../../src/index.ts'
 import { runCommand } from '../../../../../src/tools/cli/run.ts'
 import { EVENTS, minute, writeEvents } from '../../../../support/clients/event-times.ts'

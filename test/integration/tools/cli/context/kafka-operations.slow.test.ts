@@ -1,5 +1,5 @@
 import kafkajs from 'kafkajs'
-import t from 'tap'
+import { t } from '#tap'
 import { runCommand } from '../../../../../src/tools/cli/run.ts'
 import { startKafka } from '../../../../support/client/kafka-fixture.ts'
 

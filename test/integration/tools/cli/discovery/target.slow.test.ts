@@ -1,7 +1,7 @@
 // Checks the target of a command for every combination of project, alias and running brokers.
 import { mkdirSync, realpathSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import t, { type Test } from 'tap'
+import { type Test, t } from '#tap'
 import { NodeDisk } from '../../../../../src/env/disk/node-disk.ts'
 import type { BrokerState } from '../../../../../src/tools/cli/discovery/broker-record.ts'
 import { writeMarker } from '../../../../../src/tools/cli/discovery/data-directory.ts'

@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { Kafka, logLevel, Partitioners } from 'kafkajs'
-import t from 'tap'
+import { t } from '#tap'
 import { startBroker } from '../../../../../src/index.ts'
 import {
   kafkaReadyLines,
@@ -13,7 +13,7 @@ import { runOwnTool } from '../../../../support/own-tool.ts'
 import { temporaryDirectory } from '../../../../support/teardown.ts'
 import { until } from '../../../../support/until.ts'
 
-// test/oracle/tools.test.ts compares the output with Apache Kafka's tools.
+// test/oracle/tools.full.test.ts compares the output with Apache Kafka's tools.
 
 const broker = await startBroker({ schemaRegistry: true })
 t.teardown(() => broker.close())

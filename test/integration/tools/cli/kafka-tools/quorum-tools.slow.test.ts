@@ -1,6 +1,6 @@
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import t from 'tap'
+import { t } from '#tap'
 import { startBroker } from '../../../../../src/index.ts'
 import { runTool } from '../../../../../src/tools/cli/kafka-tools/run.ts'
 import { temporaryDirectory } from '../../../../support/teardown.ts'

@@ -1,5 +1,5 @@
 // test/compat/serializers compares random values with Confluent's serializers and Apache Avro.
-import t from 'tap'
+import { t } from '#tap'
 import { startBroker } from '../../../../../src/index.ts'
 import { runOwnTool } from '../../../../support/own-tool.ts'
 

@@ -1,7 +1,7 @@
 // A reset has one meaning, however the broker was started.
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import t, { type Test } from 'tap'
+import { type Test, t } from '#tap'
 import { silentLogger } from '../../../../../src/env/logger.ts'
 import {
   type RunningBroker,

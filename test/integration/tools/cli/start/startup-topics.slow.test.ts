@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { MemoryStore } from '../../../../../src/env/disk/memory-disk.ts'
 import { silentLogger } from '../../../../../src/env/logger.ts'
 import { startBroker, startCluster } from '../../../../../src/index.ts'

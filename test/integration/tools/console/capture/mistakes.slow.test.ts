@@ -1,6 +1,6 @@
 import { once } from 'node:events'
 import net from 'node:net'
-import t from 'tap'
+import { t } from '#tap'
 import { silentLogger } from '../../../../../src/env/logger.ts'
 import { startBroker } from '../../../../../src/index.ts'
 import type { ExchangeDetail } from '../../../../../src/tools/capture/views.ts'

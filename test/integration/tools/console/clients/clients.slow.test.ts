@@ -1,5 +1,5 @@
 import { Kafka } from 'kafkajs'
-import t from 'tap'
+import { t } from '#tap'
 import { type RunningBroker, startBroker } from '../../../../../src/index.ts'
 import type {
   ClientSummary,

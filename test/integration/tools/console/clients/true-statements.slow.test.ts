@@ -1,5 +1,5 @@
 import { type Consumer, Kafka, logLevel } from 'kafkajs'
-import t, { type Test } from 'tap'
+import { type Test, t } from '#tap'
 import { startBroker, startCluster } from '../../../../../src/index.ts'
 import type { BrokerDiagnosis } from '../../../../../src/tools/console/clients/routes.ts'
 import { assertMatch } from '../../../../support/assert-match.ts'

@@ -1,5 +1,5 @@
 import { Kafka } from 'kafkajs'
-import t, { type Test } from 'tap'
+import { type Test, t } from '#tap'
 import { silentLogger } from '../../../../../src/env/logger.ts'
 import { type ClusterOptions, startBroker } from '../../../../../src/index.ts'
 import { reassign } from '../../../../../src/tools/admin/reassignments.ts'

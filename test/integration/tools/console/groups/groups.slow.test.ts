@@ -1,5 +1,5 @@
 import { Kafka } from 'kafkajs'
-import t from 'tap'
+import { t } from '#tap'
 import { Admin } from '../../../../../src/tools/admin/admin.ts'
 import { END, FIRST, type Position } from '../../../../../src/tools/admin/position.ts'
 import type { Brokers } from '../../../../../src/tools/cluster-client/brokers.ts'

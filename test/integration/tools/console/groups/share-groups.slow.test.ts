@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import type { ClientsOverview } from '../../../../../src/tools/console/clients/clients.ts'
 import type { GroupsOverview } from '../../../../../src/tools/console/groups/overview.ts'
 import type { DiagnosedGroup } from '../../../../../src/tools/console/groups/routes.ts'

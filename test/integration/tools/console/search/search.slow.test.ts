@@ -1,4 +1,4 @@
-import t, { type Test } from 'tap'
+import { type Test, t } from '#tap'
 import { silentLogger } from '../../../../../src/env/logger.ts'
 import { type Random, seededRandom } from '../../../../../src/env/random.ts'
 import { type BrokerOptions, startBroker, startCluster } from '../../../../../src/index.ts'

@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { startBroker } from '../../../../../src/index.ts'
 
 const seed = {

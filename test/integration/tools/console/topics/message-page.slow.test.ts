@@ -1,5 +1,5 @@
 import { Kafka } from 'kafkajs'
-import t from 'tap'
+import { t } from '#tap'
 import { systemClock } from '../../../../../src/env/time/clock.ts'
 import type { Brokers } from '../../../../../src/tools/cluster-client/brokers.ts'
 import {

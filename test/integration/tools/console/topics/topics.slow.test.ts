@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { systemClock } from '../../../../../src/env/time/clock.ts'
 import { Admin } from '../../../../../src/tools/admin/admin.ts'
 import { messagePage } from '../../../../../src/tools/console/topics/message-page.ts'

@@ -1,5 +1,5 @@
 import { Kafka } from 'kafkajs'
-import t from 'tap'
+import { t } from '#tap'
 import { buildBatch } from '../../../../../src/protocol/records/index.ts'
 import { Admin } from '../../../../../src/tools/admin/admin.ts'
 import { abortOpenTransaction } from '../../../../../src/tools/console/transactions/abort.ts'

@@ -1,5 +1,5 @@
 import { deserialize, serialize } from 'node:v8'
-import t from 'tap'
+import { t } from '#tap'
 import { ErrorCode } from '../../../../../src/protocol/errors.ts'
 import { buildBatch } from '../../../../../src/protocol/records/index.ts'
 import { assertMatch } from '../../../../support/assert-match.ts'

@@ -1,5 +1,5 @@
 import { Kafka, logLevel } from 'kafkajs'
-import t from 'tap'
+import { t } from '#tap'
 import { type RunningBrokers, startBroker, startCluster } from '../../../../../src/index.ts'
 import { assertMatch, containing } from '../../../../support/assert-match.ts'
 import { ControlFixture } from '../../../../support/harness/control/control-fixture.ts'

@@ -9,7 +9,7 @@ import {
   writeFileSync,
 } from 'node:fs'
 import { join } from 'node:path'
-import t, { type Test } from 'tap'
+import { type Test, t } from '#tap'
 import { DiskError } from '../../../../../src/env/disk/disk.ts'
 import { type RunningBroker, startBroker } from '../../../../../src/index.ts'
 import type { FaultyDisk } from '../../../../../src/tools/embedded/faults/faulty-disk.ts'

@@ -1,7 +1,7 @@
 // A clone is the initial state, and an image brings its own replicas, clean-up and seed digests.
 import { rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import t, { type Test } from 'tap'
+import { type Test, t } from '#tap'
 import { type RunningBroker, startBroker, startCluster } from '../../../../../src/index.ts'
 import { parseCommandLine } from '../../../../../src/tools/cli/program.ts'
 import { RemoteSchemas } from '../../../../../src/tools/schema-registry/remote-schemas.ts'

@@ -1,5 +1,5 @@
 // A copy never takes an offline partition for an empty one.
-import t, { type Test } from 'tap'
+import { type Test, t } from '#tap'
 import { startCluster } from '../../../../../src/index.ts'
 import { temporaryDirectory } from '../../../../support/teardown.ts'
 

@@ -1,5 +1,5 @@
 // Restored batches must not make the log take a new write for a duplicate, or for a gap.
-import t, { type Test } from 'tap'
+import { type Test, t } from '#tap'
 import { type RunningBroker, startBroker } from '../../../../../src/index.ts'
 import { clientOf, producerOf } from '../../../../support/clients/kafkajs.ts'
 import { freePort } from '../../../../support/ports.ts'

@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { ApiKey } from '../../../../../src/protocol/api-keys.ts'
 import { assertMatch } from '../../../../support/assert-match.ts'
 import { ControlFixture } from '../../../../support/harness/control/control-fixture.ts'

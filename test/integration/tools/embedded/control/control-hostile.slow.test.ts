@@ -1,6 +1,6 @@
 import { once } from 'node:events'
 import { connect, createSecureContext } from 'node:tls'
-import t, { type Test } from 'tap'
+import { type Test, t } from '#tap'
 import type { HttpHandler, HttpLimits } from '../../../../../src/env/net/http.ts'
 import { systemHttp } from '../../../../../src/env/net/node-http.ts'
 import type { TlsServer } from '../../../../../src/env/net/tls.ts'

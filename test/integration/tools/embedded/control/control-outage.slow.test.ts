@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { ControlFixture } from '../../../../support/harness/control/control-fixture.ts'
 
 t.test('a failed broker rejects changes, and a reset recovers it', async (t) => {

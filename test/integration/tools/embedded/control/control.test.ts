@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { runCommand } from '../../../../../src/tools/cli/run.ts'
 import { assertMatch } from '../../../../support/assert-match.ts'
 import { metadataBody } from '../../../../support/broker-fixture.ts'

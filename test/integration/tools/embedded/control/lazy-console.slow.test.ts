@@ -1,4 +1,4 @@
-import t, { type Test } from 'tap'
+import { type Test, t } from '#tap'
 import type { HttpHandler } from '../../../../../src/env/net/http.ts'
 import { systemHttp } from '../../../../../src/env/net/node-http.ts'
 import { startBroker } from '../../../../../src/index.ts'

@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import type { HttpHandler, HttpHead, HttpResponse } from '../../../../../src/env/net/http.ts'
 import { type RunningBrokers, startBroker, startCluster } from '../../../../../src/index.ts'
 import { ControlClient } from '../../../../../src/tools/cli/context/control-client.ts'

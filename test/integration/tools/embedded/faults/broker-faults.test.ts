@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { DiskError } from '../../../../../src/env/disk/disk.ts'
 import { MemoryDisk } from '../../../../../src/env/disk/memory-disk.ts'
 import { ErrorCode } from '../../../../../src/protocol/errors.ts'

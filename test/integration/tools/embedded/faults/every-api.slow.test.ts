@@ -1,4 +1,4 @@
-import t, { type Test } from 'tap'
+import { type Test, t } from '#tap'
 import { ApiKey, type ApiName, apiName } from '../../../../../src/protocol/api-keys.ts'
 import { apis } from '../../../../../src/protocol/apis.ts'
 import { includes } from '../../../../../src/protocol/codec/index.ts'

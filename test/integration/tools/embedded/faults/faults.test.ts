@@ -1,5 +1,5 @@
 import { Kafka } from 'kafkajs'
-import t from 'tap'
+import { t } from '#tap'
 import { startCluster } from '../../../../../src/index.ts'
 import { ApiKey } from '../../../../../src/protocol/api-keys.ts'
 import { ErrorCode } from '../../../../../src/protocol/errors.ts'

@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { silentLogger } from '../../../../../src/env/logger.ts'
 import type { FaultSpec } from '../../../../../src/index.ts'
 import { ErrorCode } from '../../../../../src/protocol/errors.ts'

@@ -1,5 +1,5 @@
 import { Kafka, logLevel } from 'kafkajs'
-import t from 'tap'
+import { t } from '#tap'
 import { startCluster } from '../../../../../src/index.ts'
 import { ErrorCode } from '../../../../../src/protocol/errors.ts'
 import { assertMatch } from '../../../../support/assert-match.ts'

@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { startBroker } from '../../../../../src/index.ts'
 import { assertMatch } from '../../../../support/assert-match.ts'
 import type { Teardown } from '../../../../support/teardown.ts'

@@ -1,4 +1,4 @@
-import t, { type Test } from 'tap'
+import { type Test, t } from '#tap'
 import type { Clock } from '../../../../../src/env/time/clock.ts'
 import { startBroker, startCluster } from '../../../../../src/index.ts'
 import { ApiKey, type ApiName } from '../../../../../src/protocol/api-keys.ts'

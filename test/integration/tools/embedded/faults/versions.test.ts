@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import t from 'tap'
+import { t } from '#tap'
 import { ApiKey } from '../../../../../src/protocol/api-keys.ts'
 import { ErrorCode } from '../../../../../src/protocol/errors.ts'
 import {

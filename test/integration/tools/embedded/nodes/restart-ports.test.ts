@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { loadConsole } from '../../../../../src/tools/console/load-console.ts'
 import { EmbeddedBroker } from '../../../../../src/tools/embedded/embedded-broker.ts'
 

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { Kafka, logLevel } from 'kafkajs'
-import t from 'tap'
+import { t } from '#tap'
 import { silentLogger } from '../../../../../src/env/logger.ts'
 import { startBroker, startCluster } from '../../../../../src/index.ts'
 import { ApiKey, type ApiName } from '../../../../../src/protocol/api-keys.ts'

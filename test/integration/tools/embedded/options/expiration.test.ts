@@ -1,5 +1,5 @@
 // Records and committed offsets expire only if the user configures that.
-import t from 'tap'
+import { t } from '#tap'
 import { silentLogger } from '../../../../../src/env/logger.ts'
 import { type RunningBrokers, startBroker, startCluster } from '../../../../../src/index.ts'
 import { parseCommandLine } from '../../../../../src/tools/cli/program.ts'

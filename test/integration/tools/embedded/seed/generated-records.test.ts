@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import t from 'tap'
+import { t } from '#tap'
 import { type RunningBroker, type Seed, startBroker } from '../../../../../src/index.ts'
 import { runCommand } from '../../../../../src/tools/cli/run.ts'
 import { DeclaredState } from '../../../../../src/tools/embedded/seed/declared-state.ts'

@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import t, { type Test } from 'tap'
+import { type Test, t } from '#tap'
 import { startBroker } from '../../../../../src/index.ts'
 import { assertMatch } from '../../../../support/assert-match.ts'
 import { temporaryDirectory } from '../../../../support/teardown.ts'

@@ -1,6 +1,6 @@
 import { join } from 'node:path'
 import { gzipSync } from 'node:zlib'
-import t, { type Test } from 'tap'
+import { type Test, t } from '#tap'
 import { type RunningBroker, startBroker } from '../../../../../src/index.ts'
 import { ControlClient } from '../../../../../src/tools/cli/context/control-client.ts'
 import { runCommand } from '../../../../../src/tools/cli/run.ts'

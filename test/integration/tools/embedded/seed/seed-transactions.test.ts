@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { startBroker, startCluster } from '../../../../../src/index.ts'
 import { assertMatch } from '../../../../support/assert-match.ts'
 import type { Body } from '../../../../support/broker-fixture.ts'

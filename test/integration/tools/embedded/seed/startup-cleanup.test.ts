@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { startBroker } from '../../../../../src/index.ts'
 import { KAFKA_EXPIRATION } from '../../../../../src/tools/embedded/options/expiration.ts'
 import { temporaryDirectory } from '../../../../support/teardown.ts'

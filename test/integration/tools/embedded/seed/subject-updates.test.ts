@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { type Seed, startBroker } from '../../../../../src/index.ts'
 import { assertMatch } from '../../../../support/assert-match.ts'
 import { temporaryDirectory } from '../../../../support/teardown.ts'

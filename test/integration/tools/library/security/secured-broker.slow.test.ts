@@ -1,6 +1,6 @@
 import { inspect } from 'node:util'
 import { Kafka, type KafkaConfig } from 'kafkajs'
-import t, { type Test } from 'tap'
+import { type Test, t } from '#tap'
 import { type BrokerOptions, startBroker, startCluster } from '../../../../../src/index.ts'
 import { ConfigResourceType } from '../../../../../src/metadata/config/resource.ts'
 

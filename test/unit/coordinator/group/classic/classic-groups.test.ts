@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { NEW_MEMBER_JOIN_TIMEOUT_MS } from '../../../../../src/coordinator/group/classic/sessions.ts'
 import { ErrorCode, KafkaError } from '../../../../../src/protocol/errors.ts'
 import type { GroupMetadataValue } from '../../../../../src/protocol/schema/group-records.ts'

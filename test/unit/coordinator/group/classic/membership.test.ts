@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { MAX_PENDING_MEMBERS } from '../../../../../src/coordinator/group/classic/join.ts'
 import { ErrorCode, KafkaError } from '../../../../../src/protocol/errors.ts'
 import type { GroupMetadataValue } from '../../../../../src/protocol/schema/group-records.ts'

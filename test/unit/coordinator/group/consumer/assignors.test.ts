@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import t from 'tap'
+import { t } from '#tap'
 import { rangeAssignor } from '../../../../../src/coordinator/group/consumer/range-assignor.ts'
 import { uniformAssignor } from '../../../../../src/coordinator/group/consumer/uniform-assignor.ts'
 import {

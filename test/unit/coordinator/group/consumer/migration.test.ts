@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { encodeToBuffer } from '../../../../../src/protocol/codec/index.ts'
 import { ErrorCode, KafkaError } from '../../../../../src/protocol/errors.ts'
 import { ConsumerProtocolAssignment } from '../../../../../src/protocol/schema/consumer-protocol.ts'

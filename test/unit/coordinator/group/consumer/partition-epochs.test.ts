@@ -1,4 +1,4 @@
-import { test } from 'tap'
+import { t } from '#tap'
 import { PartitionEpochs } from '../../../../../src/coordinator/group/consumer/consumer-group.ts'
 import { atEpoch } from '../../../../../src/coordinator/group/modern/current-assignment.ts'
 import { seededRandom } from '../../../../../src/env/random.ts'
@@ -18,7 +18,7 @@ const member = (memberEpoch: number, assigned: Record<string, number[]>, pending
 const table = (epochs: PartitionEpochs) =>
   TOPICS.map((id) => PARTITIONS.map((partition) => epochs.of(id, partition)))
 
-test('a partition has the epoch of its owner until it is released', async (t) => {
+t.test('a partition has the epoch of its owner until it is released', async (t) => {
   const epochs = new PartitionEpochs()
   const whole = member(2, { a: [0, 1] })
   const revoking = member(2, { a: [0] }, { a: [1] })
@@ -29,7 +29,7 @@ test('a partition has the epoch of its owner until it is released', async (t) =>
   t.strictSame(table(epochs)[0], [3, -1, 3, -1])
 })
 
-test('a new owner keeps a partition when the previous owner is removed', async (t) => {
+t.test('a new owner keeps a partition when the previous owner is removed', async (t) => {
   const epochs = new PartitionEpochs()
   const earlier = member(2, { a: [0, 1] })
   epochs.own(earlier)
@@ -38,7 +38,7 @@ test('a new owner keeps a partition when the previous owner is removed', async (
   t.strictSame(table(epochs)[0], [-1, 5, -1, -1])
 })
 
-test('replace equals release followed by own, even if members overlap', async (t) => {
+t.test('replace equals release followed by own, even if members overlap', async (t) => {
   const random = seededRandom(848)
   const randomAssignment = () =>
     Object.fromEntries(TOPICS.map((id) => [id, PARTITIONS.filter(() => random.int(3) === 0)]))

@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { groupCoordinatorConfig } from '../../../../../src/coordinator/group/group-config.ts'
 import { GroupSettings } from '../../../../../src/coordinator/group/modern/group-settings.ts'
 import { BrokerConfig } from '../../../../../src/metadata/config/broker-config.ts'

@@ -1,5 +1,4 @@
-import t from 'tap'
-import '../../../../support/needs-build.ts'
+import { t } from '#tap'
 import {
   MAX_COMPILED,
   MAX_EXPRESSION_LENGTH,

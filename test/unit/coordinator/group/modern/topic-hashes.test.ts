@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import type { GroupTopic } from '../../../../../src/coordinator/group/group-metadata.ts'
 import { TopicHashes } from '../../../../../src/coordinator/group/modern/topic-hashes.ts'
 

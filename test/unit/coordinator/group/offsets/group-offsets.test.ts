@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { offsetCommitRecord } from '../../../../../src/coordinator/group/group-records.ts'
 import { encodeCoordinatorRecords } from '../../../../../src/coordinator/runtime/record.ts'
 import { ZERO_UUID } from '../../../../../src/protocol/codec/index.ts'

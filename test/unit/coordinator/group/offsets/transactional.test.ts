@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { ZERO_UUID } from '../../../../../src/protocol/codec/index.ts'
 import { ErrorCode, KafkaError } from '../../../../../src/protocol/errors.ts'
 import {

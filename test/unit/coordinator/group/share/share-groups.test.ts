@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import type { GroupCoordinatorConfig } from '../../../../../src/coordinator/group/group-config.ts'
 import type { ShareHeartbeatResponse } from '../../../../../src/coordinator/group/share/heartbeat.ts'
 import { ErrorCode } from '../../../../../src/protocol/errors.ts'

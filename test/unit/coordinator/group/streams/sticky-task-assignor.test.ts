@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { stickyTaskAssignor } from '../../../../../src/coordinator/group/streams/sticky-task-assignor.ts'
 import { TaskAssignorError } from '../../../../../src/coordinator/group/streams/task-assignor.ts'
 import type { GroupInput } from '../../../../support/streams-tasks/groups.ts'

@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { StreamsStatus } from '../../../../../src/coordinator/group/streams/topology.ts'
 import { ErrorCode, KafkaError } from '../../../../../src/protocol/errors.ts'
 import { assertMatch } from '../../../../support/assert-match.ts'

@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { configureTopology } from '../../../../../src/coordinator/group/streams/configure-topology.ts'
 import type { Subtopology } from '../../../../../src/coordinator/group/streams/topology.ts'
 import { RECORDED_TOPOLOGIES, readRecorded } from '../../../../support/streams-tasks/recorded.ts'

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import t from 'tap'
+import { t } from '#tap'
 import { seededRandom } from '../../../../../src/env/random.ts'
 import { ApiKey } from '../../../../../src/protocol/api-keys.ts'
 import { apis } from '../../../../../src/protocol/apis.ts'

@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { seededRandom } from '../../../../../src/env/random.ts'
 import { type Api, apis } from '../../../../../src/protocol/apis.ts'
 import {

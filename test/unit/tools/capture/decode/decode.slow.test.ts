@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import t from 'tap'
+import { t } from '#tap'
 import { seededRandom } from '../../../../../src/env/random.ts'
 import {
   encodeRequestFrame,

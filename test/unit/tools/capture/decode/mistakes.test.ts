@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { computeChecksum } from '../../../../../src/protocol/records/batch.ts'
 import { type DecodeOptions, decodeBytes } from '../../../../../src/tools/capture/decode/decode.ts'
 import { bytesOfText } from '../../../../../src/tools/capture/decode/text-bytes.ts'

@@ -1,6 +1,6 @@
 // The decoder warns about exactly the batches that a broker rejects whatever its topic configs are.
 
-import t from 'tap'
+import { t } from '#tap'
 import { encodeRequestFrame } from '../../../../../src/protocol/codec/headers.ts'
 import { setBaseOffset, updateChecksum } from '../../../../../src/protocol/records/batch.ts'
 import { buildBatch } from '../../../../../src/protocol/records/builder.ts'

@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { bytesOfText } from '../../../../../src/tools/capture/decode/text-bytes.ts'
 
 /** A size-prefixed ApiVersions v4 request from the client "me": 45 bytes. */

@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { seededRandom } from '../../../../../src/env/random.ts'
 import { ApiKey } from '../../../../../src/protocol/api-keys.ts'
 import { apis } from '../../../../../src/protocol/apis.ts'

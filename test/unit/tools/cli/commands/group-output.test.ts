@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { groupOutput } from '../../../../../src/tools/cli/commands/groups/groups.ts'
 
 const member = {

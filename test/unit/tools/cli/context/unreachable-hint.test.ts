@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { unreachableHint } from '../../../../../src/tools/cli/context/connections.ts'
 
 t.test('--bootstrap is suggested only if no option has given the address', async (t) => {

@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { readAliases } from '../../../../../src/tools/cli/discovery/bootstrap.ts'
 import { directoryWith } from '../../../../support/files.ts'
 

@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { NodeDisk } from '../../../../../src/env/disk/node-disk.ts'
 import {
   BrokerRecord,

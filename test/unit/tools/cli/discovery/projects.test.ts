@@ -1,7 +1,7 @@
 // Checks how the files around the working directory assign brokers and data to projects.
 import { realpathSync } from 'node:fs'
 import { join, relative } from 'node:path'
-import t, { type Test } from 'tap'
+import { type Test, t } from '#tap'
 import { PROJECT_MARKER_FILE, SEED_RECORD_FILE } from '../../../../../src/storage/file-names.ts'
 import type { BrokerState } from '../../../../../src/tools/cli/discovery/broker-record.ts'
 import {

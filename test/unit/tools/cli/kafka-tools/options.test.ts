@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { parseToolOptions } from '../../../../../src/tools/cli/kafka-tools/options.ts'
 
 const TABLE = {

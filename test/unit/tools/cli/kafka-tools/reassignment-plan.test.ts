@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { parsePlan, proposePlan } from '../../../../../src/tools/cli/kafka-tools/reassign/plan.ts'
 
 const current = Array.from({ length: 12 }, (_, partition) => ({

@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { BrokerConfig } from '../../../../../src/metadata/config/broker-config.ts'
 import type { NodeConfiguration } from '../../../../../src/node/node-properties.ts'
 import { buildConfiguration } from '../../../../../src/tools/cli/start/options/configuration.ts'

@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { containerRegistryPort } from '../../../../../src/tools/cli/start/options/container.ts'
 
 t.test('environment variables enable the schema registry in a container', (t) => {

@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import type { Environment } from '../../../../../src/tools/cli/parsing/environment.ts'
 import { buildConfiguration } from '../../../../../src/tools/cli/start/options/configuration.ts'
 import {

@@ -1,5 +1,5 @@
 import { dirname } from 'node:path'
-import t from 'tap'
+import { t } from '#tap'
 import { BrokerConfig } from '../../../../../src/metadata/config/broker-config.ts'
 import { parseProperties } from '../../../../../src/protocol/java/properties.ts'
 import { serverModules } from '../../../../../src/security/sasl/server-config.ts'

@@ -1,5 +1,5 @@
 import { join } from 'node:path'
-import t, { type Test } from 'tap'
+import { type Test, t } from '#tap'
 import { createRootCommand, parseCommand } from '../../../../../src/tools/cli/parsing/parser.ts'
 import type { StartArguments } from '../../../../../src/tools/cli/start/options/arguments.ts'
 import { resolveStartArguments } from '../../../../../src/tools/cli/start/options/resolve-arguments.ts'

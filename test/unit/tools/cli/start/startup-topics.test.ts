@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { parseStartupTopics } from '../../../../../src/tools/cli/start/image/startup-topics.ts'
 import { containing } from '../../../../support/assert-match.ts'
 

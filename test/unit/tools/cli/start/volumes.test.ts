@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { checkVolumes } from '../../../../../src/tools/cli/start/image/volumes.ts'
 import { assertMatch } from '../../../../support/assert-match.ts'
 

@@ -1,6 +1,6 @@
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
-import t from 'tap'
+import { t } from '#tap'
 import { welcome } from '../../../../../src/tools/cli/start/welcome.ts'
 
 const displayedPath = (directory: string) => {

@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import t from 'tap'
+import { t } from '#tap'
 import { runTool } from '../../../../../src/tools/cli/kafka-tools/run.ts'
 import { runCommand } from '../../../../../src/tools/cli/run.ts'
 import { temporaryDirectory } from '../../../../support/teardown.ts'

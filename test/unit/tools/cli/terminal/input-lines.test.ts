@@ -1,5 +1,5 @@
 import { Readable } from 'node:stream'
-import t from 'tap'
+import { t } from '#tap'
 import { inputLines } from '../../../../../src/tools/cli/terminal/input-lines.ts'
 
 async function linesOf(chunks: Iterable<Buffer>, maxLineBytes?: number): Promise<string[]> {

@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { createLogger, type LogFormat } from '../../../../../src/tools/cli/terminal/log.ts'
 import { containing } from '../../../../support/assert-match.ts'
 

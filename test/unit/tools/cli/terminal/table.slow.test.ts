@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { table } from '../../../../../src/tools/cli/terminal/table.ts'
 
 t.test('a table can have very many rows', async (t) => {

@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { Admin } from '../../../../../src/tools/admin/admin.ts'
 import { MetadataLog } from '../../../../../src/tools/console/cluster/metadata-log.ts'
 import { BrokerParts } from '../../../../../src/tools/embedded/nodes/broker-parts.ts'

@@ -1,5 +1,5 @@
 import kafkajs, { Kafka, logLevel } from 'kafkajs'
-import t from 'tap'
+import { t } from '#tap'
 import { systemClock } from '../../../../../src/env/time/clock.ts'
 import { ApiKey } from '../../../../../src/protocol/api-keys.ts'
 import { Admin } from '../../../../../src/tools/admin/admin.ts'

@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { MemoryDisk } from '../../../../../src/env/disk/memory-disk.ts'
 import type { LogConfig } from '../../../../../src/storage/log/log-config.ts'
 import {

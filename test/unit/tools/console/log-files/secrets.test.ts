@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { Admin } from '../../../../../src/tools/admin/admin.ts'
 import { batchDetail, batchPage } from '../../../../../src/tools/console/log-files/batches.ts'
 import { fileSections } from '../../../../../src/tools/console/log-files/file-sections.ts'

@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { changedLines } from '../../../../../src/tools/console/schemas/comparison.ts'
 
 t.test('diffs added, removed and unchanged lines', async (t) => {

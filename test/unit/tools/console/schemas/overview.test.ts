@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { subjectsOverview } from '../../../../../src/tools/console/schemas/overview.ts'
 import { startRegistry } from '../../../../support/schema-registry/started-registry.ts'
 

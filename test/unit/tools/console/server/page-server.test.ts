@@ -1,5 +1,5 @@
 import { gzipSync } from 'node:zlib'
-import t from 'tap'
+import { t } from '#tap'
 import type { HttpHead, HttpResponse } from '../../../../../src/env/net/http.ts'
 import { PageServer } from '../../../../../src/tools/console/server/page-server.ts'
 

@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { deserialize } from '../../../../../src/tools/console/topics/deserializers.ts'
 import { deserializeStandard } from '../../../../../src/tools/console/topics/standard-deserializers.ts'
 

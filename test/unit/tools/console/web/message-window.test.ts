@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import type { MessagePage } from '../../../../../src/tools/console/topics/message-page.ts'
 import type { Position } from '../../../../../src/tools/console/topics/positions.ts'
 import {

@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process'
-import t from 'tap'
+import { t } from '#tap'
 import { SNIPPETS } from '../../../../../src/tools/console/web/topics/snippets.ts'
 import { displayBytes } from '../../../../../src/tools/record-io/display/display-bytes.ts'
 import { containing } from '../../../../support/assert-match.ts'

@@ -1,7 +1,7 @@
 // The invariant of the sentences: a count, a start offset or a group is the true one, or is marked as
 // uncertain. Model consumers share a client id and a partition, and record what they did.
 
-import t from 'tap'
+import { t } from '#tap'
 import { type Random, seededRandom } from '../../../../../src/env/random.ts'
 import type { Clock } from '../../../../../src/env/time/clock.ts'
 import { WorkBudget } from '../../../../../src/env/time/scheduler.ts'

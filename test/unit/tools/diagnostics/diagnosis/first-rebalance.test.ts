@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { earlyRebalances } from '../../../../../src/tools/diagnostics/diagnosis/evidence/first-rebalance.ts'
 import type { JournalEntry } from '../../../../../src/tools/diagnostics/journal-entry.ts'
 

@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { ApiKey, type ApiName } from '../../../../../src/protocol/api-keys.ts'
 import type { Exchange } from '../../../../../src/tools/capture/exchange.ts'
 import { diagnoseGroup } from '../../../../../src/tools/diagnostics/diagnosis/checks/group-diagnosis.ts'

@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { LagHistory } from '../../../../../src/tools/diagnostics/diagnosis/evidence/lag-history.ts'
 
 const MEMBER = {

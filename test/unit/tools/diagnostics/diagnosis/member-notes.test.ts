@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import type { GroupDetail } from '../../../../../src/tools/diagnostics/diagnosis/evidence/group-detail.ts'
 import { awaitedMembers } from '../../../../../src/tools/diagnostics/diagnosis/report/member-notes.ts'
 import type { JournalEntry } from '../../../../../src/tools/diagnostics/journal-entry.ts'

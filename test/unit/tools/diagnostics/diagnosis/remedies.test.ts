@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import {
   LIBRARIES,
   type Library,

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import t from 'tap'
+import { t } from '#tap'
 import { silentLogger } from '../../../../../src/env/logger.ts'
 import { systemClock } from '../../../../../src/env/time/clock.ts'
 import { RequestDispatcher } from '../../../../../src/network/dispatcher.ts'

@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { checkFaultSpec } from '../../../../../src/tools/embedded/faults/check-spec.ts'
 import { parseFault } from '../../../../../src/tools/embedded/faults/fault-text.ts'
 import { assertMatch } from '../../../../support/assert-match.ts'

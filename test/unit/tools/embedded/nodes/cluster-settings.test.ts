@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { BrokerConfig } from '../../../../../src/metadata/config/broker-config.ts'
 import { ClusterSettings } from '../../../../../src/tools/embedded/cluster/cluster-settings.ts'
 

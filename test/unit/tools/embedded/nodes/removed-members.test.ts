@@ -1,7 +1,7 @@
 // A client on an overloaded machine, or with a slow handler, takes seconds for each step of its rejoin.
 
 import { setImmediate } from 'node:timers/promises'
-import t from 'tap'
+import { t } from '#tap'
 import type { Clock } from '../../../../../src/env/time/clock.ts'
 import type { Exchange } from '../../../../../src/network/interceptor.ts'
 import { ApiKey, type ApiName } from '../../../../../src/protocol/api-keys.ts'

@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { bindingsOf, filtersOf } from '../../../../../src/tools/embedded/options/acl-rule.ts'
 
 const READ_ORDERS = {

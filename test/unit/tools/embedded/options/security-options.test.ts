@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { checkSecurity } from '../../../../../src/tools/embedded/options/security-options.ts'
 
 t.test('validates option types at run time', async (t) => {

@@ -1,5 +1,5 @@
 import { join } from 'node:path'
-import t from 'tap'
+import { t } from '#tap'
 import { SchemaFiles } from '../../../../../src/tools/embedded/seed/schema-files.ts'
 import { diskStorage, memoryStorage } from '../../../../../src/tools/embedded/seed/seed-storage.ts'
 import { parseYaml } from '../../../../../src/tools/embedded/seed/seed-yaml.ts'

@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { parseProperties, propertiesText } from '../../../../../src/protocol/java/properties.ts'
 import { clientOptions } from '../../../../../src/tools/embedded/api/client-options.ts'
 import { BrokerSecurity } from '../../../../../src/tools/embedded/nodes/security/broker-security.ts'

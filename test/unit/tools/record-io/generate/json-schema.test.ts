@@ -1,5 +1,5 @@
 import { Ajv2020 } from 'ajv/dist/2020.js'
-import t from 'tap'
+import { t } from '#tap'
 import { seededRandom } from '../../../../../src/env/random.ts'
 import { ciOrSoak } from '../../../../support/soak.ts'
 import { distinct, schemaOf, texts, values } from './generated.ts'

@@ -1,5 +1,5 @@
 // The generator repeats an attempt that fails its check, which would hide a mistake. These tests see the first one.
-import t from 'tap'
+import { t } from '#tap'
 import {
   parsePattern,
   patternText,

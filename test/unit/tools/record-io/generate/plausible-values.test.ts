@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { avroRecord, distinct, NOW_MS, records, schemaOf, texts, values } from './generated.ts'
 
 const SECONDS = `${NOW_MS / 1000}`

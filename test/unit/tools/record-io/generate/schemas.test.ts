@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { compileGenerator } from '../../../../../src/tools/record-io/generate/generator.ts'
 import { avroRecord, distinct, NOW_MS, records, schemaOf, texts, values } from './generated.ts'
 

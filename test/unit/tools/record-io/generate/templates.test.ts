@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { FAKER_METHODS } from '../../../../../src/tools/record-io/generate/templates/method-list.ts'
 import { avroRecord, distinct, NOW_MS, schemaOf, texts, values } from './generated.ts'
 

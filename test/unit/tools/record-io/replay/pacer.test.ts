@@ -1,5 +1,5 @@
 import * as fc from 'fast-check'
-import t from 'tap'
+import { t } from '#tap'
 import { Pacer, whenDue } from '../../../../../src/tools/record-io/replay/pacer.ts'
 
 interface Conditions {

@@ -1,5 +1,5 @@
 import * as fc from 'fast-check'
-import t from 'tap'
+import { t } from '#tap'
 import type { SourceRecord } from '../../../../../src/tools/record-io/read/record-source.ts'
 import { mergedByTime, sortedByTime } from '../../../../../src/tools/record-io/replay/time-order.ts'
 import { RecordSpool } from '../../../../../src/tools/record-io/write/record-spool.ts'

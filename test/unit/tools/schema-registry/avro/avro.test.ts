@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { avro } from '../../../../../src/tools/schema-registry/avro/index.ts'
 
 const schema = (...fields: object[]) => ({

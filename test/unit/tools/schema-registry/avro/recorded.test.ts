@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { verdictOf } from '../../../../support/avro/apache-avro.ts'
 import { readRecorded } from '../../../../support/avro/recorded.ts'
 

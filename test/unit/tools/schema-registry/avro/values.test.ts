@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { avro } from '../../../../../src/tools/schema-registry/avro/index.ts'
 import { parseJson, printJson } from '../../../../../src/util/json.ts'
 

@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { json } from '../../../../../src/tools/schema-registry/json/index.ts'
 
 const source = (schema: string) => ({ schema, references: [] })

@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { tryPairs } from '../../../../support/schema-registry/json/pairs.ts'
 
 t.test('a new schema that is reported as compatible accepts the data of the old one', async (t) => {

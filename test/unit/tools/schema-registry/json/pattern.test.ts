@@ -1,5 +1,5 @@
 import * as fc from 'fast-check'
-import t from 'tap'
+import { t } from '#tap'
 import { checkPattern, Pattern } from '../../../../../src/tools/schema-registry/json/pattern.ts'
 
 const UUID = '123e4567-E89B-12d3-a456-426614174000'

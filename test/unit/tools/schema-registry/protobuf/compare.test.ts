@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { protobuf } from '../../../../../src/tools/schema-registry/protobuf/index.ts'
 
 /** Schema changes with their expected backward and forward incompatibilities. */

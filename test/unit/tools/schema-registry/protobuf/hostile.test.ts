@@ -3,7 +3,7 @@ import {
   FileDescriptorProtoSchema,
   FieldDescriptorProto_Type as Type,
 } from '@bufbuild/protobuf/wkt'
-import t from 'tap'
+import { t } from '#tap'
 import { protobuf } from '../../../../../src/tools/schema-registry/protobuf/index.ts'
 import { printJson } from '../../../../../src/util/json.ts'
 

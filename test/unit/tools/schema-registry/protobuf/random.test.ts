@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { tryForms, tryPairs } from '../../../../support/schema-registry/protobuf/pairs.ts'
 
 // many-pairs.test.ts runs the same checks with more seeds.

@@ -1,4 +1,4 @@
-import t from 'tap'
+import { t } from '#tap'
 import { protobuf } from '../../../../../src/tools/schema-registry/protobuf/index.ts'
 import { accepted, refused } from '../../../../support/schema-registry/protobuf/texts.ts'
 

@@ -1,5 +1,5 @@
 import { Kafka } from 'kafkajs'
-import t from 'tap'
+import { t } from '#tap'
 import { startBroker } from '../../../../../../src/index.ts'
 
 const ANONYMOUS = 'ANONYMOUS'

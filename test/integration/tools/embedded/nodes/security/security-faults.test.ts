@@ -1,5 +1,5 @@
 import { Kafka, type KafkaConfig } from 'kafkajs'
-import t, { type Test } from 'tap'
+import { type Test, t } from '#tap'
 import { startBroker, startCluster } from '../../../../../../src/index.ts'
 
 async function connectAdmin(t: Test, config: KafkaConfig) {

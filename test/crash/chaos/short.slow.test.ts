@@ -1,0 +1,4 @@
+import { t } from '#tap'
+import { testChaos } from './run.ts'
+
+testChaos(t, 20)

@@ -1,4 +1,0 @@
-import t from 'tap'
-import { testChaos } from './run.ts'
-
-testChaos(t, 20)

@@ -1,4 +1,0 @@
-import t from 'tap'
-import { testChaos } from '../chaos/run.ts'
-
-testChaos(t, 60 * Number(process.env.SOAK_CHAOS_MINUTES ?? 10))

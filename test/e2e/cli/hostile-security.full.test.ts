@@ -1,0 +1,4 @@
+import { t } from '#tap'
+import { testHostileClients } from './hostile-security.ts'
+
+testHostileClients(t, 0.1)

@@ -1,4 +1,0 @@
-import t from 'tap'
-import { testHostileClients } from '../cli/hostile-security.ts'
-
-testHostileClients(t, 5)
