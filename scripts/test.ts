@@ -26,6 +26,7 @@ const USAGE = `Usage: npm test -- [OPTION]... [FILE | FOLDER | PATH FRAGMENT]...
 
 Without arguments, run the quick tier. With paths, run their files of the selected tiers (default: all tiers).
 
+  --quick     Select the *.test.ts files without a tier in their name
   --slow      Select the *.slow.test.ts files
   --full      Select the *.full.test.ts files
   --tenth N   Select a tenth of the *.full.test.ts files: 1 to 10, or "today"
@@ -44,6 +45,7 @@ function parseArguments() {
   try {
     return parseArgs({
       options: {
+        quick: { type: 'boolean' },
         slow: { type: 'boolean' },
         full: { type: 'boolean' },
         tenth: { type: 'string' },
@@ -85,7 +87,7 @@ const jobs = parseJobs(flags.jobs) ?? (flags.soak ? 1 : undefined)
 const mayInstall = flags.install || process.env.CI === 'true'
 
 function select(): TestFile[] {
-  const tiers = (['slow', 'full', 'soak'] as const).filter((tier) => flags[tier])
+  const tiers = (['quick', 'slow', 'full', 'soak'] as const).filter((tier) => flags[tier])
   try {
     return selectFiles(listTestPaths().map(readTestFile), { names, tiers, tenth })
   } catch (error) {

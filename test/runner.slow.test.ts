@@ -1,37 +1,52 @@
 // Tests the scripts that run and count the tests, on small generated test files.
 import { spawnSync } from 'node:child_process'
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { basename, dirname } from 'node:path'
-import { pathToFileURL } from 'node:url'
+import { basename, dirname, resolve } from 'node:path'
 import { type Test, t } from '#tap'
+import { assignProcesses } from '../scripts/test/processes.ts'
+import { addCounts, formatCounts, noCounts } from '../scripts/test/results.ts'
+import { type RunOptions, runProcess } from '../scripts/test/run-process.ts'
+import { runQueue } from '../scripts/test/schedule.ts'
+import { selectFiles, tenthOfDate } from '../scripts/test/selection.ts'
+import { listTestPaths, parseTestFile, readTestFile } from '../scripts/test/test-file.ts'
+import { environmentFor } from '../scripts/test/tools.ts'
+import releases from './support/apache-kafka/releases.json' with { type: 'json' }
 import { skipUnlessLinux } from './support/platform.ts'
-
-type Counts = Record<'passed' | 'failed' | 'skipped' | 'todo', number>
-
-const { runTap } = (await import(pathToFileURL('scripts/test/run-tap.ts').href)) as {
-  runTap(files: string[], options: object): Promise<{ counts: Counts; cpuSeconds: number }>
-}
-const { formatCounts } = (await import(pathToFileURL('scripts/test/results.ts').href)) as {
-  formatCounts(counts: Counts): string
-}
 
 const PASSING = `t.test('passes', async (t) => t.pass())`
 
-/** Runs files, given as bodies by name. Files in `unit/` share a process. */
-async function run(t: Test, bodies: Record<string, string>, options = {}) {
+/** Writes test files, given as bodies by name, and returns their paths. */
+function writeTests(t: Test, bodies: Record<string, string>, header = ''): string[] {
+  mkdirSync('build', { recursive: true })
   const folder = `build/${basename(mkdtempSync('build/runner-'))}`
   t.teardown(() => rmSync(folder, { recursive: true }))
-  const files = Object.entries(bodies).map(([name, body]) => {
-    const file = `${folder}/${name}.test.js`
+  return Object.entries(bodies).map(([name, body]) => {
+    const file = `${folder}/${name}.test.ts`
     mkdirSync(dirname(file), { recursive: true })
-    writeFileSync(file, `import t from 'tap'\n${body}\n`)
+    writeFileSync(file, `${header}\nimport { expectWarning, t } from '#tap'\n${body}\n`)
     return file
   })
+}
+
+/** Runs test files as `npm test` does. Files in `unit/` share a process. */
+async function run(
+  t: Test,
+  bodies: Record<string, string>,
+  { timeoutSeconds = 300, ...options }: RunOptions & { timeoutSeconds?: number } = {},
+) {
   const lines: string[] = []
-  const { counts, cpuSeconds } = await runTap(files, {
-    ...options,
-    print: (line: string) => lines.push(line),
-  })
+  const print = (line: string) => void lines.push(line)
+  const counts = noCounts()
+  let cpuSeconds = 0
+  const groups = Map.groupBy(writeTests(t, bodies), (file) =>
+    file.includes('/unit/') ? 'unit' : file,
+  )
+  for (const [label, paths] of groups) {
+    const tests = { label, paths, tools: [], weight: 1, timeoutSeconds }
+    const result = await runProcess(tests, { ...options, print, env: { TAP_GREP: undefined } })
+    addCounts(counts, result.counts)
+    cpuSeconds += result.cpuSeconds
+  }
   const output = lines.join('\n')
   const failedFiles = [...output.matchAll(/^not ok \S*?([\w-]+)\.test\.ts/gm)].map(
     ([, name]) => name,
@@ -129,28 +144,162 @@ t.test('a string in a pattern must be equal', async (t) => {
   t.strictSame(counts, { passed: 1, failed: 3, skipped: 0, todo: 0 })
 })
 
-t.test('--help lists the parts, and a file has the Kafka release of its part', async (t) => {
-  const { stdout } = spawnSync(process.execPath, ['scripts/test.ts', '--help'])
-  t.match(`${stdout}`, /^ {2}oracle +oracle\/live/m)
-  const { environmentOf, ownerOf } = await import(pathToFileURL('scripts/test/selection.ts').href)
-  const { latest } = JSON.parse(readFileSync('test/support/apache-kafka/releases.json', 'utf8'))
-  t.equal(environmentOf(ownerOf('build/test/oracle/live.test.js')).SAMSA_TEST_KAFKA, latest)
+t.test('a warning fails a test that has not asserted it', async (t) => {
+  const warn = `process.emitWarning('low on space'); await new Promise(setImmediate)`
+  const { counts, output } = await run(t, {
+    'unit/warnings': `
+      t.test('emitted', async (t) => { ${warn}; t.pass() })
+      t.test('asserted', async (t) => { expectWarning(t, /on space/); ${warn} })
+      t.test('asserted earlier', async (t) => { ${warn}; t.pass() })
+      t.test('another', async (t) => { expectWarning(t, /space/); process.emitWarning('x'); ${warn} })
+      t.test('absent', async (t) => { expectWarning(t, /space/); t.pass() })
+      t.test('library', async () => void process.stderr.write('SamsaWarning: printed\\n'))
+      t.test('command', async () => void process.stderr.write('samsa: warning: printed\\n'))
+      t.test('last', async (t) => { expectWarning(t, /late/); t.teardown(() => process.emitWarning('late')) })
+      t.test('teardown', async (t) => t.teardown(() => void process.stderr.write('SamsaWarning: closing\\n')))`,
+  })
+  const failed = [...output.matchAll(/^not ok \S+ > ([\w ]+) > /gm)].map(([, name]) => name)
+  t.strictSame(failed, ['emitted', 'asserted earlier', 'another', 'absent', 'library', 'command'])
+  t.match(output, /closing, during the teardown of "teardown" in \S*warnings.test.ts/)
+  t.equal(counts.failed, 7)
 })
 
-t.test('a file belongs to the part with the longest path and its speed', async (t) => {
-  const { ownerOf } = await import(pathToFileURL('scripts/test/selection.ts').href)
-  const partOf = (path: string) => ownerOf(`build/test/${path}.test.js`).name
-  t.equal(partOf('integration/tools/new'), 'integration')
-  t.equal(partOf('integration/tools/new.slow'), 'slow-integration')
-  t.equal(partOf('unit/env/new'), 'unit')
-  t.equal(partOf('integration/tools/labs/labs.slow'), 'labs-whole')
-  t.equal(partOf('e2e/cli/new'), 'command')
-  t.equal(partOf('e2e/cli/completion'), 'shells')
-  t.equal(partOf('simulation/waits/new'), 'wait-simulation')
+const runDirectly = (file: string, env = {}) =>
+  spawnSync(process.execPath, [resolve(file)], {
+    cwd: dirname(file),
+    encoding: 'utf8',
+    env: { PATH: process.env.PATH, HOME: process.env.HOME, ...env },
+  })
+
+t.test('node runs a test file from any directory, as the runner does', async (t) => {
+  const [file] = writeTests(t, {
+    direct: `import { existsSync } from 'node:fs'
+      import { BufferPool } from '../../src/util/buffer-pool.ts'
+      t.test('is prepared', async (t) => {
+        t.ok(existsSync('package.json'))
+        t.notMatch('-1', '1')
+        t.equal(process.env.SAMSA_TEST_KAFKA, '${releases.previous}')
+        t.equal(process.env.NODE_OPTIONS, undefined)
+        const buffer = Buffer.alloc(1)
+        new BufferPool().release(buffer)
+        t.not(buffer[0], 0)
+      })`,
+  })
+  t.match(runDirectly(file!), { status: 0, stdout: /total: 5, pass: 5/, stderr: '' })
 })
 
-t.test('parts run concurrently only up to a total weight', async (t) => {
-  const { runQueue } = await import(pathToFileURL('scripts/test/schedule.ts').href)
+t.test('the example of CONTRIBUTING.md passes', async (t) => {
+  const [, example] = /```ts\n(.*?)```/s.exec(readFileSync('CONTRIBUTING.md', 'utf8'))!
+  const [file] = writeTests(t, { 'node/example': '' })
+  writeFileSync(file!, example!)
+  t.match(runDirectly(file!), { status: 0, stdout: /total: 1, pass: 1/, stderr: '' })
+})
+
+t.test('a direct run names a missing tool', async (t) => {
+  const [file] = writeTests(t, { needy: PASSING }, '// @tools chromium')
+  t.match(runDirectly(file!, { SAMSA_TEST_CHROMIUM: '/missing' }), {
+    status: 2,
+    stderr: `chromium is missing. To install it, run: npm test -- --install ${file}\n`,
+  })
+})
+
+t.test('a file declares its tier and its needs', async (t) => {
+  const header =
+    '// @tools latest-kafka kcat\r\n// @weight 2\r\n\r\n// A comment.\n// @timeout 900\n'
+  const file = parseTestFile('test/a.full.test.ts', `${header}import 'a'\n// @weight 3`)
+  const tools = ['latest-kafka', 'kcat']
+  t.strictSame(file, {
+    path: file.path,
+    tier: 'full',
+    tools,
+    weight: 2,
+    timeoutSeconds: 900,
+    scales: false,
+  })
+  t.equal(environmentFor(file.tools).SAMSA_TEST_KAFKA, releases.latest)
+  t.equal(environmentFor(['kafka']).SAMSA_TEST_KAFKA, releases.previous)
+  t.match(parseTestFile('test/slow.test.ts', ''), { tier: 'quick', weight: 1, timeoutSeconds: 300 })
+  t.throws(
+    () => parseTestFile('a', '// @tools kcta'),
+    /^a: unknown tool "kcta". The tools are: .* kcat /,
+  )
+  for (const line of ['// @tool kcat', '// @weight 0', '// @timeout 10 s']) {
+    t.throws(() => parseTestFile('a', line), /^a: expected .*, but found "/)
+  }
+})
+
+const files = listTestPaths().map(readTestFile)
+const pathsOf = (selected: readonly { path: string }[]) => selected.map(({ path }) => path)
+
+t.test('any ten consecutive days run each file of the full tier once', async (t) => {
+  const days = Array.from(
+    { length: 10 },
+    (_, day) => new Date(Date.UTC(2027, 11, 27 + day, 23, 59)),
+  )
+  const tenths = days.map((day) =>
+    selectFiles(files, { names: [], tiers: [], tenth: tenthOfDate(day) }),
+  )
+  const full = pathsOf(selectFiles(files, { names: [], tiers: ['full'] }))
+  t.strictSame(pathsOf(tenths.flat()).sort(), full)
+  t.strictSame(
+    full,
+    listTestPaths().filter((path) => path.endsWith('.full.test.ts')),
+  )
+  const heavy = tenths.map((tenth) => tenth.filter(({ weight }) => weight > 1).length)
+  t.ok(Math.max(...heavy) - Math.min(...heavy) <= 1)
+  t.equal(
+    tenthOfDate(new Date('2027-01-08T00:00:00Z')),
+    tenthOfDate(new Date('2027-01-08T23:59:59Z')),
+  )
+})
+
+t.test('names and tiers select files', async (t) => {
+  const given = [
+    ...['a/one', 'a/two.slow', 'a/three.full', 'a/four.soak', 'b/five'].map((name) =>
+      parseTestFile(`test/${name}.test.ts`, ''),
+    ),
+    parseTestFile('test/b/six.slow.test.ts', "import { ciOrSoak } from '../support/soak.ts'"),
+  ]
+  const select = (names: string[], tiers: ('slow' | 'soak')[] = [], tenth?: number) =>
+    selectFiles(given, { names, tiers, tenth })
+      .map(({ path }) => basename(path).split('.')[0])
+      .join(' ')
+  t.equal(select([]), 'one five')
+  t.equal(select([], ['slow'], 1), 'two three six')
+  t.equal(select([], ['slow'], 2), 'two six')
+  t.equal(select([], ['soak']), 'four six')
+  t.equal(select(['a/']), 'one two three')
+  t.equal(select(['four', 'five']), 'four five')
+  t.equal(select(['a/'], ['slow']), 'two')
+  t.throws(() => select(['seven']), { message: 'No test file matches "seven".' })
+  t.throws(() => select(['five'], ['slow']), {
+    message: 'No test file of these tiers matches "five".',
+  })
+  const inFolder = pathsOf(selectFiles(files, { names: ['./test/compat/java/'], tiers: [] }))
+  t.strictSame(new Set(inFolder.map(dirname)), new Set(['test/compat/java']))
+})
+
+t.test('each file runs in one process, and with what it needs', async (t) => {
+  const processes = assignProcesses(files)
+  t.strictSame(processes.flatMap(({ paths }) => paths).sort(), pathsOf(files))
+  const lacking = files.filter(({ path, tools, timeoutSeconds }) => {
+    const process = processes.find(({ paths }) => paths.includes(path))!
+    return `${process.tools}` !== `${tools}` || process.timeoutSeconds < timeoutSeconds
+  })
+  t.strictSame(lacking, [])
+  t.strictSame(pathsOf(files.filter(({ tier, tools }) => tier === 'quick' && tools.length > 0)), [])
+})
+
+t.test('the command rejects a tenth that does not exist', async (t) => {
+  const list = (tenth: string) =>
+    spawnSync(process.execPath, ['scripts/test.ts', '--list', '--tenth', tenth], {
+      encoding: 'utf8',
+    })
+  t.match(list('11'), { status: 2, stderr: '--tenth must be 1 to 10 or "today", not "11".\n' })
+  t.match(list('10'), { status: 0, stdout: /^test\S+\.full\.test\.ts/ })
+})
+
+t.test('processes run concurrently only up to a total weight', async (t) => {
   const weights: Record<string, number> = { huge: 9, heavy1: 2, heavy2: 2, light1: 1, light2: 1 }
   const running = new Set<string>()
   const atStarts: string[] = []
@@ -159,7 +308,7 @@ t.test('parts run concurrently only up to a total weight', async (t) => {
     await new Promise(setImmediate)
     running.delete(name)
   }
-  await runQueue(Object.keys(weights), 3, run, (name: string) => weights[name])
+  await runQueue(Object.keys(weights), 3, run, (name: string) => weights[name]!)
   t.strictSame(atStarts, ['huge', 'heavy1', 'heavy1 light1', 'light1 heavy2', 'heavy2 light2'])
   t.equal(running.size, 0)
 })

@@ -25,7 +25,7 @@ jobs:
           cache: npm
       - run: npm ci
       - run: npm test
-      - run: npm test -- slow-unit slow-integration slow-recordings e2e/cli/settings
+      - run: npm test -- --slow test/unit test/integration slow-recordings e2e/cli/settings
 
   checks:
     name: Static checks, clients, kits and the package

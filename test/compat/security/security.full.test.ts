@@ -2,7 +2,7 @@
 // @weight 2
 
 // Compares each client's TLS, SASL and ACL results with those recorded against Apache Kafka.
-// To record them again: SAMSA_TEST_RECORD=1 node scripts/test.ts security
+// To record them again: SAMSA_TEST_RECORD=1 npm test -- compat/security/security
 import { t } from '#tap'
 import { installApacheKafka } from '../../support/apache-kafka/apache-kafka.ts'
 import { readGolden, runAllClients, writeGolden } from './golden.ts'

@@ -21,7 +21,7 @@ export const NOT_RUN: readonly (readonly [command: RegExp, reason: string])[] = 
   [/^npm test\b/, 'is a step of .ci/run'],
   [/^docker /, 'needs a container engine; the part containers covers it'],
 ]
-/** The part `hand-over` runs this page, which needs three Apache Kafka nodes. */
+/** `test/oracle/hand-over.soak.test.ts` runs this page, which needs three Apache Kafka nodes. */
 const MIGRATION_PAGE = 'docs/guides/operations/moving-to-apache-kafka.md'
 
 const SHELLS = new Set(['sh', 'bash', 'shell', 'console'])

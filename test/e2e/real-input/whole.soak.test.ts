@@ -1,7 +1,7 @@
 // @tools kcat kafka
 // @timeout 5400
 
-// The whole Debian package index. Part of the soak suite: npm test -- real-input-whole
+// The whole Debian package index.
 import { t } from '#tap'
 import { installApacheKafka } from '../../support/apache-kafka/apache-kafka.ts'
 import { testClientMatrix } from './client-matrix.ts'

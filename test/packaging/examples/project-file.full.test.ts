@@ -1,7 +1,7 @@
 // @tools npm python
 // @timeout 600
 
-// The part `containers` checks the same example in Compose.
+// `test/packaging/containers` checks the same example in Compose.
 import { join } from 'node:path'
 import { t } from '#tap'
 import { Samsa } from '../../support/samsa-command.ts'

@@ -32,7 +32,8 @@ export function expectWarning(t: Pick<Test, 'teardown'>, pattern: RegExp): reado
 }
 
 function innermostTest(t: Test): Test {
-  const [subtest] = t.activeSubtests
+  // At the start of a test, its predecessor is still in the set.
+  const subtest = [...t.activeSubtests].at(-1)
   return subtest === undefined ? t : innermostTest(subtest as Test)
 }
 
