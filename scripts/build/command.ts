@@ -1,7 +1,8 @@
 import { isAscii } from 'node:buffer'
 import { readFileSync } from 'node:fs'
 import { basename, join, resolve } from 'node:path'
-import { build } from 'esbuild'
+import { type BuildResult, build, type Plugin } from 'esbuild'
+import type { CommonOptions } from './common-options.ts'
 import { ENTRY_TARGET } from './node-version.mjs'
 
 /** Targets of `import()` that the client bundle omits. `src/tools/cli/client-bundle.ts` lists its commands. */
@@ -24,8 +25,15 @@ const OMITTED_FROM_CLIENT = [
   'src/tools/labs/',
 ]
 
-/** @returns {import('esbuild').Plugin} */
-const omitFromClient = (root) => ({
+type ResultWithMetafile = BuildResult<{ metafile: true }>
+
+interface Bundle {
+  readonly result: ResultWithMetafile
+  /** The file name with its hash, without the extension. */
+  readonly name: string
+}
+
+const omitFromClient = (root: string): Plugin => ({
   name: 'omit-from-client',
   setup({ onResolve }) {
     const omitted = OMITTED_FROM_CLIENT.map((path) => join(root, path))
@@ -38,7 +46,12 @@ const omitFromClient = (root) => ({
 })
 
 /** Builds a script and not a module, because a script's own code cache starts faster than `module.enableCompileCache`. */
-async function buildBundle(common, folder, name, plugins = []) {
+async function buildBundle(
+  common: CommonOptions,
+  folder: string,
+  name: string,
+  plugins: Plugin[] = [],
+): Promise<Bundle> {
   const result = await build({
     ...common,
     entryPoints: { [name]: 'src/tools/cli/command.ts' },
@@ -62,6 +75,7 @@ async function buildBundle(common, folder, name, plugins = []) {
     metafile: true,
   })
   const script = Object.keys(result.metafile.outputs).find((path) => path.endsWith('.js'))
+  if (script === undefined) throw new Error(`esbuild wrote no script for the bundle ${name}`)
   if (!isAscii(readFileSync(resolve(common.absWorkingDir, script)))) {
     throw new Error(`${script} must be ASCII, because the launcher reads it as Latin-1`)
   }
@@ -71,11 +85,14 @@ async function buildBundle(common, folder, name, plugins = []) {
 /**
  * Builds the command into `folder`: the launcher `cli.cjs`, and in `cli/` two bundles with their source maps.
  *
- * @param common esbuild options, including every `define` that the sources need
  * @param environment replaces `process.env` when the launcher locates the compile cache
  * @returns esbuild's results
  */
-export async function buildCommand(common, folder, environment) {
+export async function buildCommand(
+  common: CommonOptions,
+  folder: string,
+  environment?: NodeJS.ProcessEnv,
+): Promise<ResultWithMetafile[]> {
   const [full, client] = await Promise.all([
     buildBundle(common, folder, 'command'),
     buildBundle(common, folder, 'client', [omitFromClient(common.absWorkingDir)]),

@@ -12,10 +12,11 @@ import {
 } from 'node:fs'
 import { constants } from 'node:os'
 import { basename, join } from 'node:path'
+import { readManifest } from './manifest.ts'
 
 /** The file in a build that holds the digests of its inputs and of its other files. */
 const DIGEST_FILE = '.digest'
-const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP']
+const SIGNALS: readonly NodeJS.Signals[] = ['SIGINT', 'SIGTERM', 'SIGHUP']
 const SOURCES = [
   'src',
   'scripts/build',
@@ -27,10 +28,8 @@ const SOURCES = [
 ]
 
 /** Lists the files and folders from which the product is built. */
-export function productInputs(root) {
-  const { dependencies, devDependencies } = JSON.parse(
-    readFileSync(join(root, 'package.json'), 'utf8'),
-  )
+export function productInputs(root: string): string[] {
+  const { dependencies, devDependencies } = readManifest(root)
   // The installed versions can differ from those in the lock file.
   const installed = Object.keys({ ...dependencies, ...devDependencies }).map(
     (name) => `node_modules/${name}/package.json`,
@@ -39,7 +38,7 @@ export function productInputs(root) {
 }
 
 /** Hashes the names and contents of files and folders. Paths that do not exist are left out. */
-function digestOf(paths) {
+function digestOf(paths: readonly string[]): string {
   const hash = createHash('sha256')
   for (const path of paths.filter(existsSync)) {
     const content = statSync(path).isDirectory() ? folderDigest(path) : readFileSync(path)
@@ -48,14 +47,15 @@ function digestOf(paths) {
   return hash.digest('hex')
 }
 
-function folderDigest(folder) {
+function folderDigest(folder: string): string {
   const names = readdirSync(folder).filter((name) => name !== DIGEST_FILE)
   return digestOf(names.sort().map((name) => join(folder, name)))
 }
 
-const describeBuild = (folder, inputDigest) => `${inputDigest} ${folderDigest(folder)}\n`
+const describeBuild = (folder: string, inputDigest: string) =>
+  `${inputDigest} ${folderDigest(folder)}\n`
 
-function isCurrent(folder, inputDigest) {
+function isCurrent(folder: string, inputDigest: string): boolean {
   const file = join(folder, DIGEST_FILE)
   return existsSync(file) && readFileSync(file, 'utf8') === describeBuild(folder, inputDigest)
 }
@@ -63,11 +63,14 @@ function isCurrent(folder, inputDigest) {
 /**
  * Brings the folder `output` up to date. A failed or interrupted build leaves it as it was.
  *
- * @param {string} output
- * @param {string[]} inputs files and folders
- * @param {(folder: string) => Promise<void>} build fills an empty folder beside `output`
+ * @param inputs files and folders
+ * @param build fills an empty folder beside `output`
  */
-export async function buildIfChanged(output, inputs, build) {
+export async function buildIfChanged(
+  output: string,
+  inputs: readonly string[],
+  build: (folder: string) => Promise<void>,
+): Promise<void> {
   const inputDigest = digestOf(inputs)
   if (isCurrent(output, inputDigest)) return
 
@@ -77,7 +80,7 @@ export async function buildIfChanged(output, inputs, build) {
     for (const folder of [staging, replaced]) rmSync(folder, { recursive: true, force: true })
   }
   // With a handler, a signal also cannot stop the process between the two renames.
-  const exit = (signal) => process.exit(128 + constants.signals[signal])
+  const exit = (signal: NodeJS.Signals) => process.exit(128 + constants.signals[signal])
   for (const signal of SIGNALS) process.on(signal, exit)
   process.on('exit', cleanUp)
   try {

@@ -5,10 +5,21 @@
 import { isAscii } from 'node:buffer'
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { basename, join, relative } from 'node:path'
-import { build, transform } from 'esbuild'
+import {
+  type BuildOptions,
+  type BuildResult,
+  build,
+  type Metafile,
+  type OutputFile,
+  type Plugin,
+  transform,
+} from 'esbuild'
+import type { CommonOptions } from './common-options.ts'
 import { ENTRY_TARGET, NODE_TARGET } from './node-version.mjs'
 
 const ENTRY = 'src/index.ts'
+/** A module that identifies the core chunk. */
+const CORE_MODULE = 'src/tools/library/start.ts'
 
 /** Globals that Jest's jsdom environment removes or replaces. The library takes them from Node's global object. */
 const NODE_GLOBALS = [
@@ -32,7 +43,7 @@ const NODE_GLOBALS = [
  * esbuild groups modules by the set of `import()` targets that reach them, which would split the core into about 60
  * files. This plugin makes every target import the entry point, so that all core modules have the same set.
  */
-const oneCoreChunk = (root) => ({
+const oneCoreChunk = (root: string): Plugin => ({
   name: 'one-core-chunk',
   setup({ onResolve, onLoad, resolve }) {
     onResolve({ filter: /^/, namespace: 'file' }, async ({ kind, path, resolveDir }) => {
@@ -52,7 +63,7 @@ const oneCoreChunk = (root) => ({
 })
 
 /** Splits the sources into chunks in memory. They are ES modules, because esbuild can split no other format. */
-const splitIntoChunks = (common, folder) =>
+const splitIntoChunks = (common: CommonOptions, folder: string) =>
   build({
     ...common,
     entryPoints: [ENTRY],
@@ -78,7 +89,7 @@ const splitIntoChunks = (common, folder) =>
   })
 
 /** Writes a chunk as a CommonJS module that exports a `ChunkFactory`. */
-async function writeChunk({ path, text }) {
+async function writeChunk({ path, text }: OutputFile): Promise<void> {
   const { code, map } = await transform(text, {
     format: 'cjs',
     target: NODE_TARGET,
@@ -100,25 +111,27 @@ async function writeChunk({ path, text }) {
 }
 
 /** Writes the `ChunkManifest`, and returns the names that the library exports. */
-function writeManifest({ outputs }, file) {
-  const paths = Object.keys(outputs)
-  const entry = paths.find((path) => outputs[path].entryPoint === ENTRY)
-  const core = paths.find((path) => 'src/tools/library/start.ts' in outputs[path].inputs)
-  const idOf = (path) => `'./${basename(path)}'`
+function writeManifest({ outputs }: Metafile, file: string): string[] {
+  const chunks = Object.entries(outputs).map(([path, output]) => ({ path, ...output }))
+  const entry = chunks.find(({ entryPoint }) => entryPoint === ENTRY)
+  const core = chunks.find(({ inputs }) => CORE_MODULE in inputs)
+  if (entry === undefined) throw new Error(`The library has no chunk for ${ENTRY}`)
+  if (core === undefined) throw new Error(`The library has no chunk with ${CORE_MODULE}`)
+  const idOf = ({ path }: { path: string }) => `'./${basename(path)}'`
   const lines = [
     'module.exports = {',
     `  entry: ${idOf(entry)},`,
     `  core: ${idOf(core)},`,
     '  chunks: {',
-    ...paths.map(idOf).map((id) => `    ${id}: () => require(${id}),`),
+    ...chunks.map(idOf).map((id) => `    ${id}: () => require(${id}),`),
     '  },',
     '}\n',
   ]
   writeFileSync(file, lines.join('\n'))
-  return outputs[entry].exports
+  return entry.exports
 }
 
-const buildEntryPoint = (common, names, options) =>
+const buildEntryPoint = (common: CommonOptions, names: readonly string[], options: BuildOptions) =>
   build({
     ...common,
     ...options,
@@ -140,10 +153,12 @@ const buildEntryPoint = (common, names, options) =>
 /**
  * Builds `index.js`, `index.cjs` and `lib/` into `folder`.
  *
- * @param common esbuild options, including every `define` that the sources need
  * @returns esbuild's result for the chunks
  */
-export async function buildLibrary(common, folder) {
+export async function buildLibrary(
+  common: CommonOptions,
+  folder: string,
+): Promise<BuildResult<{ metafile: true }>> {
   const lib = join(folder, 'lib')
   const result = await splitIntoChunks(common, lib)
   mkdirSync(lib, { recursive: true })

@@ -16,7 +16,7 @@ export const ENTRY_TARGET = 'node16'
  */
 export function describeOldNode() {
   const { node, bun, deno } = process.versions
-  const [major, minor] = node.split('.').map(Number)
+  const [major = 0, minor = 0] = node.split('.').map(Number)
   if (bun || deno || major > MAJOR || (major === MAJOR && minor >= MINOR)) return undefined
   return `samsa requires Node ${MAJOR}.${MINOR} or later, but this is Node ${node}.`
 }

@@ -1,15 +1,21 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
+import { readManifest } from './manifest.ts'
 
 const LICENCE_FILES = ['LICENSE', 'LICENSE.md', 'LICENSE.txt', 'LICENCE', 'license']
 
+/** The part of esbuild's `Metafile` that lists the bundled files, by their path relative to the root. */
+export interface BundledFiles {
+  readonly inputs: Readonly<Record<string, unknown>>
+}
+
 /** Writes the licences of all bundled packages, as listed in esbuild's metafiles. */
-export function writeNotices(root, metafiles, file) {
+export function writeNotices(root: string, metafiles: readonly BundledFiles[], file: string): void {
   writeFileSync(file, noticesOf(root, metafiles))
 }
 
-export function noticesOf(root, metafiles) {
-  const directories = new Set()
+export function noticesOf(root: string, metafiles: readonly BundledFiles[]): string {
+  const directories = new Set<string>()
   for (const input of metafiles.flatMap((metafile) => Object.keys(metafile.inputs))) {
     // A package may be nested in another package's node_modules.
     const match = /^(?:.*\/)?node_modules\/(?:@[^/]+\/)?[^/]+/.exec(input)
@@ -19,9 +25,8 @@ export function noticesOf(root, metafiles) {
   return notices.join(`\n${'-'.repeat(72)}\n\n`)
 }
 
-function noticeOf(root, directory) {
-  const manifest = readFileSync(join(directory, 'package.json'), 'utf8')
-  const { name, version } = JSON.parse(manifest)
+function noticeOf(root: string, directory: string): string {
+  const { name, version } = readManifest(directory)
   // Some packages are published without a licence file.
   const copy = `scripts/build/licenses/${name.replace('@', '').replace('/', '-')}.txt`
   const candidates = [...LICENCE_FILES.map((file) => join(directory, file)), join(root, copy)]

@@ -3,7 +3,9 @@ import { spawnSync } from 'node:child_process'
 import { chmodSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { buildCommand } from './command.ts'
+import type { CommonOptions } from './common-options.ts'
 import { buildLibrary } from './library.ts'
+import { readManifest } from './manifest.ts'
 import { NODE_TARGET } from './node-version.mjs'
 import { writeNotices } from './notices.ts'
 import { bundlePage } from './page.ts'
@@ -13,7 +15,7 @@ import { bundleWorkers } from './worker.ts'
 const RELATIVE_IMPORT = /((?:from|import\()\s*['"])(\.[^'"]+)\.ts(?=['"])/g
 
 /** Emits the declarations that are reachable from the public API. They describe `index.cjs`. */
-function buildTypes(root, dist) {
+function buildTypes(root: string, dist: string): void {
   const emitted = join(dist, '.types')
   const { status } = spawnSync(
     process.execPath,
@@ -30,8 +32,8 @@ function buildTypes(root, dist) {
     { cwd: root, stdio: 'inherit' },
   )
   if (status !== 0) process.exit(status ?? 1)
-  const reached = new Set()
-  const visit = (file) => {
+  const reached = new Set<string>()
+  const visit = (file: string): void => {
     if (reached.has(file)) return
     reached.add(file)
     const text = readFileSync(join(emitted, file), 'utf8')
@@ -48,17 +50,15 @@ function buildTypes(root, dist) {
 }
 
 /** @param dist an empty folder in `root`, to which the paths in the source maps are relative */
-export async function buildPackage(root, dist) {
-  const { dependencies = {}, version } = JSON.parse(
-    readFileSync(join(root, 'package.json'), 'utf8'),
-  )
+export async function buildPackage(root: string, dist: string): Promise<void> {
+  const { dependencies = {}, version } = readManifest(root)
 
   const [workers, page] = await Promise.all([
     bundleWorkers(root, Object.keys(dependencies)),
     bundlePage(root),
   ])
 
-  const common = {
+  const common: CommonOptions = {
     absWorkingDir: root,
     bundle: true,
     platform: 'node',

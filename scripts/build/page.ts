@@ -1,16 +1,12 @@
 import { readFileSync } from 'node:fs'
-import { join, resolve } from 'node:path'
+import { basename, join, resolve } from 'node:path'
 import { gzipSync } from 'node:zlib'
-import { build } from 'esbuild'
+import { type BuildOptions, build, type Metafile } from 'esbuild'
 import { listLabs } from './labs.ts'
 
 const SOURCES = 'src/tools/console/web'
 
-/**
- * The esbuild options for code that runs in a browser.
- *
- * @type {import('esbuild').BuildOptions}
- */
+/** The esbuild options for code that runs in a browser. */
 export const BROWSER_OPTIONS = {
   outdir: 'page',
   bundle: true,
@@ -25,27 +21,27 @@ export const BROWSER_OPTIONS = {
   metafile: true,
   legalComments: 'none',
   logLevel: 'warning',
+} satisfies BuildOptions
+
+export interface BundledPage {
+  /** The gzipped, base64-encoded content by file name. */
+  readonly files: Record<string, string>
+  readonly metafile: Metafile
 }
 
-/**
- * Bundles the console's web page. The package embeds it as strings so that it survives a user's bundler.
- *
- * @returns `files`: the gzipped, base64-encoded content by file name
- */
-export async function bundlePage(root) {
+/** Bundles the console's web page. The package embeds it as strings so that it survives a user's bundler. */
+export async function bundlePage(root: string): Promise<BundledPage> {
   const { outputFiles, metafile } = await build({
     absWorkingDir: resolve(root),
     entryPoints: [`${SOURCES}/main.tsx`, `${SOURCES}/style.css`],
     ...BROWSER_OPTIONS,
     define: { SAMSA_LABS: await listLabs(root) },
   })
-  const contents = [
-    ...outputFiles.map(({ path, contents }) => [path.split(/[\\/]/).pop(), contents]),
-    ...['index.html', 'icon.svg'].map((name) => [name, readFileSync(join(root, SOURCES, name))]),
-  ]
-  const files = contents.map(([name, bytes]) => [
-    name,
-    gzipSync(bytes, { level: 9 }).toString('base64'),
-  ])
-  return { files: Object.fromEntries(files), metafile }
+  const encode = (bytes: Uint8Array) => gzipSync(bytes, { level: 9 }).toString('base64')
+  const files: Record<string, string> = {}
+  for (const { path, contents } of outputFiles) files[basename(path)] = encode(contents)
+  for (const name of ['index.html', 'icon.svg']) {
+    files[name] = encode(readFileSync(join(root, SOURCES, name)))
+  }
+  return { files, metafile }
 }

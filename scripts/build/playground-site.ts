@@ -1,8 +1,9 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { basename, join, resolve, sep } from 'node:path'
 import { deflateRawSync, gzipSync } from 'node:zlib'
-import { build } from 'esbuild'
+import { type BuildOptions, build, type Plugin } from 'esbuild'
 import { listLabs } from './labs.ts'
+import { readManifest } from './manifest.ts'
 import { noticesOf } from './notices.ts'
 import { BROWSER_OPTIONS } from './page.ts'
 
@@ -17,15 +18,17 @@ const ZSTD_DECODER = 'node_modules/zstddec/dist/zstddec-stream.mjs'
 const ZSTD_METAFILE = { inputs: { [ZSTD_ENCODER]: {}, [ZSTD_DECODER]: {} } }
 
 /** Returns the encoder and the decoder, each deflated and in base64, separated by a space. */
-function embedZstd(root) {
-  const [, decoder] = /"(AGFzbQ[^"]+)"/.exec(readFileSync(resolve(root, ZSTD_DECODER), 'latin1'))
+function embedZstd(root: string): string {
+  const script = readFileSync(resolve(root, ZSTD_DECODER), 'latin1')
+  const decoder = /"(AGFzbQ[^"]+)"/.exec(script)?.[1]
+  if (decoder === undefined) throw new Error(`${ZSTD_DECODER} contains no WebAssembly binary`)
   return [readFileSync(resolve(root, ZSTD_ENCODER)), Buffer.from(decoder, 'base64')]
     .map((binary) => deflateRawSync(binary).toString('base64'))
     .join(' ')
 }
 
 /** Replaces the zstd backend that needs node:zlib. */
-const wasmZstd = {
+const wasmZstd: Plugin = {
   name: 'wasm-zstd',
   setup({ onLoad }) {
     onLoad({ filter: /[\\/]zstd-node\.ts$/ }, () => ({
@@ -38,7 +41,7 @@ const wasmZstd = {
  * Replaces each module of src/env with the one at the same path in src/env/browser. The build fails if the code
  * needs an export that the replacement lacks, or reaches one of Node's modules.
  */
-function browserEnv(root) {
+function browserEnv(root: string): Plugin {
   const env = resolve(root, 'src/env') + sep
   return {
     name: 'browser-env',
@@ -53,12 +56,15 @@ function browserEnv(root) {
 }
 
 /** Builds the playground's static site. @returns the content by file name */
-export async function bundlePlayground(root) {
-  const read = (path) => readFileSync(join(root, path), 'utf8')
-  const { version } = JSON.parse(read('package.json'))
+export async function bundlePlayground(root: string): Promise<Record<string, string>> {
+  const read = (path: string) => readFileSync(join(root, path), 'utf8')
+  const { version } = readManifest(root)
   // A page at a `file:` URL can load neither modules nor a worker's file, so it contains the worker as a string.
-  /** @type {import('esbuild').BuildOptions} */
-  const common = { ...BROWSER_OPTIONS, absWorkingDir: resolve(root), format: 'iife' }
+  const common = {
+    ...BROWSER_OPTIONS,
+    absWorkingDir: resolve(root),
+    format: 'iife',
+  } satisfies BuildOptions
   const engine = await build({
     ...common,
     entryPoints: ['src/tools/playground/engine/worker.ts'],
@@ -74,7 +80,7 @@ export async function bundlePlayground(root) {
     entryPoints: [`${WEB}/main.tsx`, `${WEB}/style.css`],
     define: {
       SAMSA_LABS: await listLabs(root),
-      SAMSA_ENGINE: JSON.stringify(engine.outputFiles[0].text),
+      SAMSA_ENGINE: JSON.stringify(engine.outputFiles[0]!.text),
     },
   })
   return {
@@ -87,7 +93,7 @@ export async function bundlePlayground(root) {
 }
 
 /** Writes {@link PLAYGROUND_ASSET}: the gzipped, base64-encoded content by file name. */
-export async function writePlaygroundAsset(root, folder) {
+export async function writePlaygroundAsset(root: string, folder: string): Promise<void> {
   const files = Object.entries(await bundlePlayground(root))
   const encoded = files.map(([name, text]) => [name, gzipSync(text).toString('base64')])
   writeFileSync(join(folder, PLAYGROUND_ASSET), JSON.stringify(Object.fromEntries(encoded)))

@@ -1,5 +1,5 @@
 import { resolve } from 'node:path'
-import { build } from 'esbuild'
+import { build, type Metafile, type Plugin } from 'esbuild'
 import { NODE_TARGET } from './node-version.mjs'
 
 /** The entry points of worker threads, by the constant that holds each bundle in the sources. */
@@ -10,26 +10,47 @@ const WORKERS = {
   SAMSA_GENERATOR_WORKER: 'src/tools/console/schemas/generator-worker.ts',
 }
 
+export interface BundledWorkers {
+  /** The scripts, as constants for the build of the sources. */
+  readonly define: Record<string, string>
+  /** The lists of bundled files, for the licence notices. */
+  readonly metafiles: Metafile[]
+}
+
+interface BundledWorker {
+  readonly script: string
+  readonly metafile: Metafile
+}
+
 /**
  * Bundles each of {@link WORKERS} into one script. The package embeds these scripts
  * as strings, so that they survive a user's bundler. In a worker, `require` and
  * `import.meta.url` are those of the module that starts it.
- *
- * @returns `define` for the build of the sources, and `metafiles` for the licence notices
  */
-export async function bundleWorkers(root, external, plugins = []) {
-  const names = Object.keys(WORKERS)
+export async function bundleWorkers(
+  root: string,
+  external: string[],
+  plugins: Plugin[] = [],
+): Promise<BundledWorkers> {
   const bundles = await Promise.all(
-    names.map((name) => bundleWorker(root, WORKERS[name], external, plugins)),
+    Object.entries(WORKERS).map(async ([name, entryPoint]) => {
+      const bundle = await bundleWorker(root, entryPoint, external, plugins)
+      return { name, ...bundle }
+    }),
   )
-  const scripts = names.map((name, at) => [name, JSON.stringify(bundles[at].script)])
+  const scripts = bundles.map(({ name, script }) => [name, JSON.stringify(script)])
   return {
     define: Object.fromEntries(scripts),
     metafiles: bundles.map(({ metafile }) => metafile),
   }
 }
 
-async function bundleWorker(root, entryPoint, external, plugins) {
+async function bundleWorker(
+  root: string,
+  entryPoint: string,
+  external: string[],
+  plugins: Plugin[],
+): Promise<BundledWorker> {
   const { outputFiles, metafile } = await build({
     absWorkingDir: resolve(root),
     entryPoints: [entryPoint],
@@ -50,5 +71,5 @@ async function bundleWorker(root, entryPoint, external, plugins) {
     legalComments: 'none',
     logLevel: 'warning',
   })
-  return { script: outputFiles[0].text, metafile }
+  return { script: outputFiles[0]!.text, metafile }
 }
