@@ -1,28 +1,50 @@
-import { readFileSync, writeFileSync } from 'node:fs'
-import { join } from 'node:path'
-import { build } from 'esbuild'
+import { writeFileSync } from 'node:fs'
+import { basename, join } from 'node:path'
+import { build, type Metafile, type Plugin } from 'esbuild'
+import { readManifest } from '../build/manifest.ts'
 import { NODE_TARGET } from '../build/node-version.mjs'
 import { writeNotices } from '../build/notices.ts'
 import { bundlePage } from '../build/page.ts'
 import { bundleWorkers } from '../build/worker.ts'
 import { ADDONS } from './binaries.ts'
 
+/** The modules that load packages at run time, each with its replacement in the executable. */
+const REPLACEMENTS = Object.entries({
+  'src/env/process/runtime-require.ts': 'scripts/release/no-packages.ts',
+  'src/env/process/native-addon.ts': 'src/env/process/embedded-addon.ts',
+})
+
 /** Keeps the executable from loading packages at run time. Its addons come from its assets. */
-const noPackages = {
+const noPackages = (root: string): Plugin => ({
   name: 'no-packages',
   setup({ onResolve }) {
-    const path = join(import.meta.dirname, 'no-packages.ts')
-    onResolve({ filter: /\/runtime-require\.ts$/ }, () => ({ path }))
-    const embedded = join(import.meta.dirname, '../../src/env/process/embedded-addon.ts')
-    onResolve({ filter: /\/native-addon\.ts$/ }, () => ({ path: embedded }))
+    for (const [original, replacement] of REPLACEMENTS) {
+      const filter = new RegExp(`/${basename(original).replaceAll('.', '\\.')}$`)
+      onResolve({ filter }, () => ({ path: join(root, replacement) }))
+    }
   },
+})
+
+/** @throws Error if {@link noPackages} matched no import of a module, or missed one */
+function checkReplacements(metafiles: readonly Metafile[]): void {
+  const isBundled = (path: string) => metafiles.some(({ inputs }) => path in inputs)
+  for (const [original, replacement] of REPLACEMENTS) {
+    if (isBundled(replacement) && !isBundled(original)) continue
+    throw new Error(
+      `The plugin no-packages did not replace ${original}. Update REPLACEMENTS in scripts/release/bundle.ts.`,
+    )
+  }
 }
 
 /** Bundles the CLI into one script that evaluates to a function of `require`, with a source map beside it. */
-export async function bundleCommand(root, outfile, noticesFile) {
-  const { version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'))
+export async function bundleCommand(
+  root: string,
+  outfile: string,
+  noticesFile: string,
+): Promise<void> {
+  const { version } = readManifest(root)
   const [workers, page] = await Promise.all([
-    bundleWorkers(root, [], [noPackages]),
+    bundleWorkers(root, [], [noPackages(root)]),
     bundlePage(root),
   ])
   const { metafile, outputFiles } = await build({
@@ -39,7 +61,7 @@ export async function bundleCommand(root, outfile, noticesFile) {
     format: 'cjs',
     // A script in a single executable cannot use import().
     supported: { 'dynamic-import': false },
-    plugins: [noPackages],
+    plugins: [noPackages(root)],
     define: {
       SAMSA_VERSION: JSON.stringify(version),
       ...workers.define,
@@ -55,6 +77,7 @@ export async function bundleCommand(root, outfile, noticesFile) {
     metafile: true,
     logLevel: 'warning',
   })
+  checkReplacements([...workers.metafiles, metafile])
   for (const { path, contents } of outputFiles) {
     writeFileSync(path.endsWith('.map') ? `${outfile}.map` : outfile, contents)
   }
