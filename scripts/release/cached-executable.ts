@@ -11,13 +11,19 @@ import { version } from './version.ts'
 const NOTICES = 'THIRD-PARTY-LICENSES.txt'
 const root = resolve(import.meta.dirname, '../..')
 
+export interface BuiltExecutable {
+  /** The path of the executable. */
+  readonly executable: string
+  /** The paths of its licences by file name. */
+  readonly licences: Readonly<Record<string, string>>
+}
+
 /**
  * Builds a platform's executable, unless the previous build is current.
  *
  * @param folder for temporary files; calls with the same folder share one bundle
- * @returns the path of the executable, and the paths of its licences by file name
  */
-export async function buildExecutable(platform, folder) {
+export async function buildExecutable(platform: string, folder: string): Promise<BuiltExecutable> {
   const output = join(root, 'build/executables', platform)
   const name = executableName(version, platform)
   await buildIfChanged(output, [...productInputs(root), import.meta.dirname], async (staging) => {

@@ -6,8 +6,15 @@ const { Script } = require('node:vm')
 const { Kafka, logLevel } = require('kafkajs')
 
 const [command, file] = process.argv.slice(2)
+if (command === undefined || file === undefined) {
+  throw new Error('Usage: node code-cache.cjs COMMAND FILE')
+}
 const script = new Script(readFileSync(command, 'latin1'), { filename: 'samsa.js' })
 
+/**
+ * @param {string} bootstrapServers
+ * @param {string} topic
+ */
 async function produceAndConsume(bootstrapServers, topic) {
   const kafka = new Kafka({ brokers: [bootstrapServers], logLevel: logLevel.NOTHING })
   const producer = kafka.producer({ idempotent: true })
@@ -23,8 +30,13 @@ async function produceAndConsume(bootstrapServers, topic) {
   await Promise.all([producer.disconnect(), consumer.disconnect()])
 }
 
-/** Runs a typical test as the kits do. */
+/**
+ * Runs a typical test as the kits do.
+ *
+ * @param {string} controlUrl
+ */
 async function use(controlUrl) {
+  /** @type {(method: string, path: string, body?: object) => Promise<Response>} */
   const call = async (method, path, body) => {
     const headers = { 'Content-Type': 'application/json' }
     const response = await fetch(controlUrl + path, { method, headers, body: JSON.stringify(body) })
@@ -43,7 +55,7 @@ async function use(controlUrl) {
 }
 
 process.stdout.write = (text) => {
-  const controlUrl = /control API is at (\S+)/.exec(text)?.[1]
+  const controlUrl = /control API is at (\S+)/.exec(String(text))?.[1]
   if (controlUrl === undefined) return true
   void use(controlUrl).then(() => {
     writeFileSync(file, script.createCachedData())

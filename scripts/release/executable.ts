@@ -14,19 +14,19 @@ const here = import.meta.dirname
 const host = `${process.platform}-${process.arch}`
 
 /** The highest quality takes three times as long, for 3% less. */
-const brotli = (bytes) =>
+const brotli = (bytes: Buffer) =>
   brotliCompressSync(bytes, { params: { [constants.BROTLI_PARAM_QUALITY]: 10 } })
 
 /** The paths of compressed source maps by bundle. All platforms share one. */
-const sourceMaps = new Map()
+const sourceMaps = new Map<string, string>()
 
-function run(command, args) {
+function run(command: string, args: readonly string[]): void {
   const { status, error, stdout, stderr } = spawnSync(command, args, { encoding: 'utf8' })
   if (status !== 0) throw error ?? new Error(`${command} ${args.join(' ')}: ${stdout}${stderr}`)
 }
 
 /** Writes V8's code cache for a start. It stays empty if the platform's Node cannot run here. */
-function makeCodeCache(name, binary, command, file) {
+function makeCodeCache(name: string, binary: string, command: string, file: string): void {
   writeFileSync(file, '')
   // V8 rejects a cache that was written with other options.
   if (name === host) run(binary, [...V8_OPTIONS, join(here, 'code-cache.cjs'), command, file])
@@ -39,7 +39,12 @@ function makeCodeCache(name, binary, command, file) {
  * @param command path of the bundle
  * @param folder for temporary files; it contains the playground's asset
  */
-export function makeExecutable(name, command, folder, outfile) {
+export function makeExecutable(
+  name: string,
+  command: string,
+  folder: string,
+  outfile: string,
+): void {
   if (!Object.hasOwn(platforms, host)) {
     throw new Error(
       `Cannot build an executable on ${host}. Use ${Object.keys(platforms).join(', ')}`,
@@ -50,7 +55,7 @@ export function makeExecutable(name, command, folder, outfile) {
   if (name.startsWith('win32-')) removeSignature(binary)
   const codeCache = join(folder, `${name}.code-cache`)
   makeCodeCache(name, binary, command, codeCache)
-  const compressed = (file, suffix, compress) => {
+  const compressed = (file: string, suffix: string, compress: (bytes: Buffer) => Buffer) => {
     const path = join(folder, `${name}.${suffix}`)
     writeFileSync(path, compress(readFileSync(file)))
     return path

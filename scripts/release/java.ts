@@ -3,20 +3,44 @@ import { createHash } from 'node:crypto'
 import { cpSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { basename, join, relative, sep } from 'node:path'
 import { commandName } from './platforms.ts'
-import { zip } from './zip.ts'
+import { type ZipEntry, zip } from './zip.ts'
 
 /** The Maven artifact of each folder in `kits`. */
 export const ARTIFACTS = { java: 'samsa-junit', spring: 'samsa-spring-kafka' }
 
-/**
- * Compiles the Java kit and, on request, the Spring kit, which depends on it.
- *
- * @returns the jar entries of each, by its folder name
- */
-export function compileJava({ root, version, folder, withSpring }) {
-  const kits = withSpring ? ['java', 'spring'] : ['java']
+type Kit = keyof typeof ARTIFACTS
+
+/** The jar entries of each kit. A kit that was not compiled has none. */
+export type CompiledKits = Readonly<Record<Kit, readonly ZipEntry[]>>
+
+export interface CompileOptions {
+  readonly root: string
+  readonly version: string
+  /** A folder for temporary files. */
+  readonly folder: string
+  readonly withSpring: boolean
+}
+
+export interface JarOptions {
+  readonly version: string
+  /** The folder to which the jar is written. */
+  readonly out: string
+  readonly compiled: readonly ZipEntry[]
+}
+
+/** A platform's executable, as a jar contains it. */
+export interface JarExecutable {
+  readonly platform: string
+  /** The path of the executable. */
+  readonly executable: string
+  readonly licences: readonly ZipEntry[]
+}
+
+/** Compiles the Java kit and, on request, the Spring kit, which depends on it. */
+export function compileJava({ root, version, folder, withSpring }: CompileOptions): CompiledKits {
+  const kits: Kit[] = withSpring ? ['java', 'spring'] : ['java']
   for (const kit of kits) {
-    const filter = (path) => basename(path) !== 'target'
+    const filter = (path: string) => basename(path) !== 'target'
     cpSync(join(root, 'kits', kit), join(folder, kit), { recursive: true, filter })
     const pom = join(folder, kit, 'pom.xml')
     const text = readFileSync(pom, 'utf8')
@@ -39,12 +63,11 @@ export function compileJava({ root, version, folder, withSpring }) {
     { name: 'META-INF/MANIFEST.MF', content: manifest },
     { name: 'META-INF/LICENSE', content: readFileSync(join(root, 'LICENSE')) },
   ]
-  return Object.fromEntries(
-    kits.map((kit) => [kit, [...common, ...jarEntries(join(folder, kit), ARTIFACTS[kit])]]),
-  )
+  const entriesOf = (kit: Kit) => [...common, ...jarEntries(join(folder, kit), ARTIFACTS[kit])]
+  return { java: entriesOf('java'), spring: withSpring ? entriesOf('spring') : [] }
 }
 
-const aggregatorPom = (modules) => `<project>
+const aggregatorPom = (modules: readonly string[]) => `<project>
   <modelVersion>4.0.0</modelVersion>
   <groupId>samsa</groupId>
   <artifactId>kits</artifactId>
@@ -54,7 +77,7 @@ const aggregatorPom = (modules) => `<project>
 </project>
 `
 
-function jarEntries(sources, artifact) {
+function jarEntries(sources: string, artifact: string): ZipEntry[] {
   const classes = join(sources, 'target/classes')
   const compiled = readdirSync(classes, { recursive: true, withFileTypes: true })
     .filter((entry) => entry.isFile())
@@ -74,14 +97,14 @@ function jarEntries(sources, artifact) {
 }
 
 /** Builds the jar for `@EmbeddedKafka`, which is the same on all platforms, and returns its path. */
-export function makeSpringJar({ version, out, compiled }) {
+export function makeSpringJar({ version, out, compiled }: JarOptions): string {
   const path = join(out, `${ARTIFACTS.spring}-${version}.jar`)
   writeFileSync(path, zip(compiled))
   return path
 }
 
 /** Returns the jar entries of a platform's executable, which Executable.java unpacks. */
-export function executableEntries({ platform, executable, licences }) {
+export function executableEntries({ platform, executable, licences }: JarExecutable): ZipEntry[] {
   const content = readFileSync(executable)
   const folder = `samsa/bin/${platform}`
   return [
@@ -92,8 +115,9 @@ export function executableEntries({ platform, executable, licences }) {
 }
 
 /** Builds a platform's self-contained jar, with the classes and the executable, and returns its path. */
-export function makeJar({ version, platform, executable, licences, out, compiled }) {
+export function makeJar(options: JarOptions & JarExecutable): string {
+  const { version, platform, out, compiled } = options
   const path = join(out, `${ARTIFACTS.java}-${version}-${platform}.jar`)
-  writeFileSync(path, zip([...compiled, ...executableEntries({ platform, executable, licences })]))
+  writeFileSync(path, zip([...compiled, ...executableEntries(options)]))
   return path
 }

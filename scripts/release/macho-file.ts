@@ -3,8 +3,15 @@ const HEADER_SIZE = 32
 
 export const LC_SEGMENT_64 = 0x19
 
-/** Yields the type and position of each load command of a 64-bit Mach-O file. */
-export function* loadCommands(file) {
+export interface LoadCommand {
+  /** The type, such as {@link LC_SEGMENT_64}. */
+  readonly command: number
+  /** The position in the file. */
+  readonly at: number
+}
+
+/** Yields each load command of a 64-bit Mach-O file. */
+export function* loadCommands(file: Buffer): Generator<LoadCommand> {
   if (file.readUInt32LE(0) !== MAGIC) throw new Error('Not a 64-bit Mach-O file')
   let at = HEADER_SIZE
   for (let left = file.readUInt32LE(16); left > 0; left--) {
@@ -13,4 +20,4 @@ export function* loadCommands(file) {
   }
 }
 
-export const endOfCommands = (file) => HEADER_SIZE + file.readUInt32LE(20)
+export const endOfCommands = (file: Buffer): number => HEADER_SIZE + file.readUInt32LE(20)

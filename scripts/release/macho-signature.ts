@@ -26,23 +26,33 @@ const PAGE_SIZE = 1 << PAGE_SIZE_BITS
 const SEGMENT_ALIGNMENT = 0x4000
 const SIGNATURE_ALIGNMENT = 16
 
-const alignedTo = (size, value) => Math.ceil(value / size) * size
+/** The position and size of a segment in the file. */
+interface FileRange {
+  readonly start: bigint
+  readonly size: bigint
+}
+
+const alignedTo = (size: number, value: number) => Math.ceil(value / size) * size
 
 /** Returns the positions of the load commands of the segments that the signature refers to. */
-function segmentsOf(file) {
-  const found = {}
+function segmentsOf(file: Buffer): { text: number; linkEdit: number } {
+  let text: number | undefined
+  let linkEdit: number | undefined
   for (const { command, at } of loadCommands(file)) {
     if (command === LC_CODE_SIGNATURE) throw new Error('The Mach-O file is already signed')
     if (command !== LC_SEGMENT_64) continue
     const name = file.toString('latin1', at + 8, at + 24).replace(/\0.*$/, '')
-    if (name === '__TEXT') found.text = at
-    if (name === '__LINKEDIT') found.linkEdit = at
+    if (name === '__TEXT') text = at
+    if (name === '__LINKEDIT') linkEdit = at
   }
-  return found
+  if (text === undefined || linkEdit === undefined) {
+    throw new Error('The Mach-O file lacks the segment __TEXT or __LINKEDIT')
+  }
+  return { text, linkEdit }
 }
 
-/** @param text position and size in the file of the segment with the code */
-function codeDirectory(file, end, identifier, text) {
+/** @param text the segment with the code */
+function codeDirectory(file: Buffer, end: number, identifier: string, text: FileRange): Buffer {
   const pages = Math.ceil(end / PAGE_SIZE)
   const name = Buffer.from(`${identifier}\0`)
   const hashes = CODE_DIRECTORY_SIZE + name.length
@@ -66,7 +76,7 @@ function codeDirectory(file, end, identifier, text) {
 }
 
 /** Signs a file that has no signature. */
-export function sign(path, identifier) {
+export function sign(path: string, identifier: string): void {
   const unsigned = readFileSync(path)
   const { text, linkEdit } = segmentsOf(unsigned)
   const end = endOfCommands(unsigned)

@@ -2,23 +2,28 @@
 import { createHash } from 'node:crypto'
 import { existsSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { ARTIFACTS, executableEntries } from './java.ts'
-import { platforms } from './platforms.ts'
+import { ARTIFACTS, type CompiledKits, executableEntries, type JarExecutable } from './java.ts'
+import { platformOf, platforms } from './platforms.ts'
 import { version } from './version.ts'
-import { zip } from './zip.ts'
+import { type ZipEntry, zip } from './zip.ts'
 
-const executableArtifact = (platform) => `samsa-executable-${platform}`
-const coordinates = (artifact) =>
+const executableArtifact = (platform: string) => `samsa-executable-${platform}`
+const coordinates = (artifact: string) =>
   `<groupId>samsa</groupId><artifactId>${artifact}</artifactId><version>${version}</version>`
 
-function writeWithChecksums(path, content) {
+function writeWithChecksums(path: string, content: string | Uint8Array): void {
   writeFileSync(path, content)
   for (const algorithm of ['sha1', 'sha256']) {
     writeFileSync(`${path}.${algorithm}`, createHash(algorithm).update(content).digest('hex'))
   }
 }
 
-function writeArtifact(repository, artifact, pom, entries) {
+function writeArtifact(
+  repository: string,
+  artifact: string,
+  pom: string,
+  entries: readonly ZipEntry[],
+): void {
   const folder = join(repository, 'samsa', artifact)
   mkdirSync(join(folder, version), { recursive: true })
   const path = join(folder, version, `${artifact}-${version}`)
@@ -37,7 +42,10 @@ function writeArtifact(repository, artifact, pom, entries) {
 }
 
 /** Adds the artifact that contains a platform's executable. */
-export function addMavenExecutable(repository, { platform, executable, licences }) {
+export function addMavenExecutable(
+  repository: string,
+  { platform, executable, licences }: JarExecutable,
+): void {
   const artifact = executableArtifact(platform)
   const pom = `<project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
@@ -48,7 +56,7 @@ export function addMavenExecutable(repository, { platform, executable, licences 
   writeArtifact(repository, artifact, pom, executableEntries({ platform, executable, licences }))
 }
 
-function profile(id, activation, names) {
+function profile(id: string, activation: string, names: readonly string[]): string {
   const dependencies = names.map(
     (name) =>
       `<dependency>${coordinates(executableArtifact(name))}<scope>runtime</scope></dependency>`,
@@ -64,19 +72,23 @@ function profile(id, activation, names) {
 }
 
 /** Maven selects its platform's profile. Gradle ignores `<os>`, so it gets the default one, with all executables. */
-function executableProfiles(repository) {
+function executableProfiles(repository: string): string {
   const names = Object.keys(platforms).filter((name) =>
     existsSync(join(repository, 'samsa', executableArtifact(name), version)),
   )
-  const profiles = names.map((name) => profile(name, `<os>${platforms[name].maven}</os>`, [name]))
+  const profiles = names.map((name) => profile(name, `<os>${platformOf(name).maven}</os>`, [name]))
   profiles.push(profile('all-platforms', '<activeByDefault>true</activeByDefault>', names))
   return `  <profiles>\n${profiles.join('')}  </profiles>\n`
 }
 
+function pomOf(entries: readonly ZipEntry[]): string {
+  const pom = entries.find(({ name }) => name.endsWith('/pom.xml'))
+  if (pom === undefined) throw new Error("The kit's jar has no pom.xml")
+  return pom.content.toString()
+}
+
 /** Adds the kits, given as jar entries. They depend on the executables that the repository already has. */
-export function addMavenKits(repository, { java, spring }) {
-  const pomOf = (entries) =>
-    entries.find(({ name }) => name.endsWith('/pom.xml')).content.toString()
+export function addMavenKits(repository: string, { java, spring }: CompiledKits): void {
   const pom = pomOf(java).replace('</project>', `${executableProfiles(repository)}</project>`)
   writeArtifact(repository, ARTIFACTS.java, pom, java)
   writeArtifact(repository, ARTIFACTS.spring, pomOf(spring), spring)
@@ -86,7 +98,7 @@ export function addMavenKits(repository, { java, spring }) {
 }
 
 /** Returns the repository's files as archive entries in the folder `maven`. */
-export function mavenFiles(repository) {
+export function mavenFiles(repository: string): ZipEntry[] {
   return readdirSync(repository, { recursive: true, encoding: 'utf8' })
     .filter((path) => statSync(join(repository, path)).isFile())
     .sort()

@@ -2,17 +2,21 @@
 // Packs the Python kit without Python or a package index: for `npm run kit`, and for a release on a machine
 // that lacks them. All other builds use kits/python/pyproject.toml, and download its build backend.
 import { createHash } from 'node:crypto'
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdtempDisposableSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { zipSync } from 'fflate'
-import { buildExecutable } from './cached-executable.ts'
-import { commandName, platforms } from './platforms.ts'
+import { type Zippable, zipSync } from 'fflate'
+import { type BuiltExecutable, buildExecutable } from './cached-executable.ts'
+import { commandName, platformOf } from './platforms.ts'
 import { pythonVersion, version } from './version.ts'
 
 /** With this origin, the high half of a zip entry's attributes is its Unix mode. */
 const UNIX = 3
 const [platform, path] = process.argv.slice(2)
+if (platform === undefined || path === undefined) {
+  console.error('Usage: node scripts/release/pack-wheel.ts PLATFORM FILE')
+  process.exit(2)
+}
 const sources = join(import.meta.dirname, '../../kits/python/samsa')
 const distribution = `samsa_kafka-${pythonVersion(version)}`
 const info = `${distribution}.dist-info`
@@ -27,12 +31,12 @@ Requires-Python: >=3.15
 const WHEEL = `Wheel-Version: 1.0
 Generator: samsa
 Root-Is-Purelib: false
-Tag: py3-none-${platforms[platform].wheel}
+Tag: py3-none-${platformOf(platform).wheel}
 `
 
 /** Returns the contents of the wheel by file name. */
-function wheelFiles({ executable, licences }) {
-  const files = new Map()
+function wheelFiles({ executable, licences }: BuiltExecutable): Map<string, Buffer | string> {
+  const files = new Map<string, Buffer | string>()
   files.set(command, readFileSync(executable))
   for (const name of readdirSync(sources).filter((each) => /\.(py|typed)$/.test(each))) {
     files.set(`samsa/${name}`, readFileSync(join(sources, name)))
@@ -50,15 +54,11 @@ function wheelFiles({ executable, licences }) {
   return files.set(`${info}/RECORD`, `${checksums.join('')}${info}/RECORD,,\n`)
 }
 
-const folder = mkdtempSync(join(tmpdir(), 'samsa-wheel-'))
-try {
-  const entries = {}
-  for (const [name, content] of wheelFiles(await buildExecutable(platform, folder))) {
-    const mode = name === command ? 0o100755 : 0o100644
-    entries[name] = [Buffer.from(content), { os: UNIX, attrs: mode << 16 }]
-  }
-  // `pip freeze` includes the wheel's checksum, so the timestamp is fixed.
-  writeFileSync(path, zipSync(entries, { level: 1, mtime: new Date(1980, 0, 2) }))
-} finally {
-  rmSync(folder, { recursive: true, force: true })
+using folder = mkdtempDisposableSync(join(tmpdir(), 'samsa-wheel-'))
+const entries: Zippable = {}
+for (const [name, content] of wheelFiles(await buildExecutable(platform, folder.path))) {
+  const mode = name === command ? 0o100755 : 0o100644
+  entries[name] = [Buffer.from(content), { os: UNIX, attrs: mode << 16 }]
 }
+// `pip freeze` includes the wheel's checksum, so the timestamp is fixed.
+writeFileSync(path, zipSync(entries, { level: 1, mtime: new Date(1980, 0, 2) }))

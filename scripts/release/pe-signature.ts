@@ -6,7 +6,7 @@ const HEADER_POSITION = 0x3c
 const SIGNATURE_ENTRY = 24 + 112 + 4 * 8
 
 /** Removes the signature of a Windows executable, which modifying the file would invalidate. */
-export function removeSignature(path) {
+export function removeSignature(path: string): void {
   const file = readFileSync(path)
   const entry = file.readUInt32LE(HEADER_POSITION) + SIGNATURE_ENTRY
   const [start, size] = [file.readUInt32LE(entry), file.readUInt32LE(entry + 4)]

@@ -36,21 +36,21 @@ const { values, positionals } = parseArgs({
   },
 })
 const { repository, tag } = values
-const [folder] = positionals
+const [folder = ''] = positionals
 if (repository === undefined || tag === undefined || positionals.length !== 1) {
   console.error('Usage: publish.ts --repository OWNER/NAME --tag TAG [--dry-run] DIR')
   process.exit(2)
 }
 const isPrerelease = version.includes('-')
-const archiveOf = (architecture) => posix.join('images', `${architecture}.tar`)
+const archiveOf = (architecture: string) => posix.join('images', `${architecture}.tar`)
 
-function run(command, ...args) {
+function run(command: string, ...args: string[]): void {
   console.log([command, ...args].join(' '))
   if (!values['dry-run']) execFileSync(command, args, { cwd: folder, stdio: 'inherit' })
 }
 
 /** Writes the checksums in the format of `sha256sum`. */
-function writeChecksums() {
+function writeChecksums(): void {
   const lines = FILES.map((name) => {
     const hash = createHash('sha256').update(readFileSync(join(folder, name)))
     return `${hash.digest('hex')}  ${name}\n`
@@ -58,7 +58,7 @@ function writeChecksums() {
   writeFileSync(join(folder, CHECKSUMS), lines.join(''))
 }
 
-function publishImage() {
+function publishImage(repository: string): void {
   // Image names must be lowercase.
   const image = `ghcr.io/${repository.toLowerCase()}`
   const sources = ARCHITECTURES.map((architecture) => {
@@ -74,7 +74,7 @@ function publishImage() {
   run('docker', 'buildx', 'imagetools', 'create', ...names, ...sources)
 }
 
-function publishFiles(notes) {
+function publishFiles(repository: string, tag: string, notes: string): void {
   // Relative links do not work on a release's page.
   const base = `https://github.com/${repository}/blob/${tag}/`
   writeFileSync(join(folder, 'notes.md'), notes.replace(/\]\((?!https?:)/g, `](${base}`))
@@ -90,5 +90,5 @@ if (missing.length > 0)
   throw new Error(`Nothing was published: ${folder} lacks ${missing.join(', ')}`)
 writeChecksums()
 // The release comes last, because only the image can be published again after a failure.
-publishImage()
-publishFiles(notes)
+publishImage(repository)
+publishFiles(repository, tag, notes)

@@ -1,18 +1,26 @@
 import { execFileSync, spawnSync } from 'node:child_process'
 import { join } from 'node:path'
-import { platforms } from './platforms.ts'
+import { platformOf } from './platforms.ts'
 import { pythonVersion } from './version.ts'
 
-export const wheelName = (version, platform) =>
-  `samsa_kafka-${pythonVersion(version)}-py3-none-${platforms[platform].wheel}.whl`
+export interface WheelOptions {
+  readonly root: string
+  readonly version: string
+  readonly platform: string
+  /** The folder to which the wheel is written. */
+  readonly out: string
+}
+
+export const wheelName = (version: string, platform: string): string =>
+  `samsa_kafka-${pythonVersion(version)}-py3-none-${platformOf(platform).wheel}.whl`
 
 /**
  * Builds a platform's wheel from `kits/python/pyproject.toml` with pip, or else with uv, and returns its path.
  * Without them or a package index, it packs the same files itself.
  */
-export function makeWheel({ root, version, platform, out }) {
+export function makeWheel({ root, version, platform, out }: WheelOptions): string {
   const wheel = join(out, wheelName(version, platform))
-  const hasPip = (python) => spawnSync(python, ['-m', 'pip', '--version']).status === 0
+  const hasPip = (python: string) => spawnSync(python, ['-m', 'pip', '--version']).status === 0
   const python = ['python3', 'python'].find(hasPip)
   const [command, ...args] =
     python === undefined

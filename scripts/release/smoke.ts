@@ -2,11 +2,12 @@
 // Produces and consumes with every codec on a release artifact: this system's executable in DIR, or an
 // image. Only Node's own modules may be imported here, because the script runs without node_modules.
 import { strictEqual } from 'node:assert'
-import { execFileSync, spawn } from 'node:child_process'
+import { type ChildProcess, execFileSync, spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { chmodSync, mkdtempSync, rmSync } from 'node:fs'
+import { chmodSync, mkdtempDisposableSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
+import type { Readable } from 'node:stream'
 import { containerEngine } from './image.ts'
 import { executableName } from './platforms.ts'
 import { version } from './version.ts'
@@ -14,11 +15,14 @@ import { version } from './version.ts'
 const CODECS = ['gzip', 'snappy', 'lz4', 'zstd']
 const TIMEOUT_MS = 60_000
 
-const run = (command, ...args) =>
+/** Runs a command of the artifact against its broker, and returns the output. */
+type Samsa = (...args: string[]) => string
+
+const run = (command: string, ...args: string[]) =>
   execFileSync(command, args, { encoding: 'utf8', timeout: TIMEOUT_MS }).trim()
 
 /** Waits for a broker's ready line, and returns its port. */
-async function portOf(broker) {
+async function portOf(broker: ChildProcess & { stdout: Readable }): Promise<string> {
   const timer = setTimeout(() => broker.kill('SIGKILL'), TIMEOUT_MS)
   let output = ''
   try {
@@ -33,56 +37,53 @@ async function portOf(broker) {
   }
 }
 
-/** @param samsa runs a command of the artifact against its broker, and returns the output */
-function produce(samsa) {
+function produce(samsa: Samsa): void {
   for (const codec of CODECS) {
     samsa('topics', 'create', codec, '--set', `compression.type=${codec}`)
     samsa('produce', codec, `compressed with ${codec}`)
   }
 }
 
-function consume(samsa) {
+function consume(samsa: Samsa): void {
   for (const codec of CODECS) {
     strictEqual(samsa('records', codec, '--format', '%s'), `compressed with ${codec}`)
   }
 }
 
 /** Produces, restarts the broker, and consumes. */
-async function checkExecutable(folder) {
+async function checkExecutable(folder: string): Promise<void> {
   const executable = resolve(folder, executableName(version, `${process.platform}-${process.arch}`))
   // Workflow artifacts lose their permissions.
   chmodSync(executable, 0o755)
   strictEqual(run(executable, '--version'), version)
-  const data = mkdtempSync(join(tmpdir(), 'samsa-smoke-'))
-  try {
-    for (const step of [produce, consume]) {
-      const broker = spawn(executable, ['start', '--port', '0', '--data-dir', data], {
-        // On Windows, a signal would kill the broker.
-        env: { ...process.env, SAMSA_STOP_ON_EOF: '1' },
-        stdio: ['pipe', 'pipe', 'inherit'],
-      })
-      const exited = once(broker, 'exit')
-      try {
-        const address = `127.0.0.1:${await portOf(broker)}`
-        step((...args) => run(executable, ...args, '--bootstrap', address))
-      } finally {
-        broker.stdin.end()
-        await exited
-      }
-      strictEqual(broker.exitCode, 0, 'The broker did not shut down cleanly')
+  using data = mkdtempDisposableSync(join(tmpdir(), 'samsa-smoke-'))
+  for (const step of [produce, consume]) {
+    const broker = spawn(executable, ['start', '--port', '0', '--data-dir', data.path], {
+      // On Windows, a signal would kill the broker.
+      env: { ...process.env, SAMSA_STOP_ON_EOF: '1' },
+      stdio: ['pipe', 'pipe', 'inherit'],
+    })
+    const exited = once(broker, 'exit')
+    try {
+      const address = `127.0.0.1:${await portOf(broker)}`
+      step((...args) => run(executable, ...args, '--bootstrap', address))
+    } finally {
+      broker.stdin.end()
+      await exited
     }
-  } finally {
-    rmSync(data, { recursive: true, force: true })
+    strictEqual(broker.exitCode, 0, 'The broker did not shut down cleanly')
   }
 }
 
-async function checkImage(image) {
+async function checkImage(image: string): Promise<void> {
   const engine = containerEngine()
   if (engine === undefined) throw new Error('Testing the image requires docker or podman')
   const container = run(engine, 'create', '--network', 'none', image)
   try {
-    await portOf(spawn(engine, ['start', '--attach', container], { stdio: ['ignore', 'pipe', 2] }))
-    const samsa = (...args) => run(engine, 'exec', container, 'samsa', ...args)
+    await portOf(
+      spawn(engine, ['start', '--attach', container], { stdio: ['ignore', 'pipe', 'inherit'] }),
+    )
+    const samsa: Samsa = (...args) => run(engine, 'exec', container, 'samsa', ...args)
     strictEqual(samsa('--version'), version)
     produce(samsa)
     consume(samsa)
@@ -91,11 +92,15 @@ async function checkImage(image) {
   }
 }
 
-const CHECKS = { executable: checkExecutable, image: checkImage }
-const [product, location] = process.argv.slice(2)
-if (!Object.hasOwn(CHECKS, product) || location === undefined) {
+const CHECKS = new Map([
+  ['executable', checkExecutable],
+  ['image', checkImage],
+])
+const [product = '', location] = process.argv.slice(2)
+const check = CHECKS.get(product)
+if (check === undefined || location === undefined) {
   console.error('Usage: node scripts/release/smoke.ts executable DIR | image NAME')
   process.exit(2)
 }
-await CHECKS[product](location)
+await check(location)
 console.log(`The ${product} of samsa ${version} produces and consumes`)

@@ -1,20 +1,25 @@
 import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { readManifest } from '../build/manifest.ts'
 
-const read = (path) => readFileSync(new URL(`../../${path}`, import.meta.url), 'utf8')
+/** Python's abbreviation of each kind of prerelease. */
+const PYTHON_PHASES: Readonly<Record<string, string>> = { alpha: 'a', beta: 'b', rc: 'rc' }
 
-export const { version } = JSON.parse(read('package.json'))
+const root = join(import.meta.dirname, '../..')
+
+export const version: string = readManifest(root).version
 
 /**
  * Returns the changelog section of a release.
  *
  * @throws Error if the git tag does not match the version, or the section is missing
  */
-export function releaseNotes(tag) {
+export function releaseNotes(tag: string): string {
   if (tag !== `v${version}`) {
     throw new Error(`The tag is ${tag}, but package.json has version ${version}. Use v${version}.`)
   }
   const heading = `${version}\n`
-  const sections = read('CHANGELOG.md').split(/^## /m)
+  const sections = readFileSync(join(root, 'CHANGELOG.md'), 'utf8').split(/^## /m)
   const section = sections.find((text) => text.startsWith(heading))
   if (section === undefined) throw new Error(`CHANGELOG.md has no section "## ${version}"`)
   return section.slice(heading.length).trim()
@@ -25,7 +30,7 @@ export function releaseNotes(tag) {
  *
  * @throws Error if Python has no such prerelease
  */
-export function pythonVersion(version) {
+export function pythonVersion(version: string): string {
   const match = /^(\d+\.\d+\.\d+)(?:-(alpha|beta|rc)\.(\d+))?$/.exec(version)
   if (match === null) {
     throw new Error(
@@ -33,7 +38,5 @@ export function pythonVersion(version) {
     )
   }
   const [, release, phase, number] = match
-  return phase === undefined
-    ? release
-    : release + { alpha: 'a', beta: 'b', rc: 'rc' }[phase] + number
+  return phase === undefined ? version : `${release}${PYTHON_PHASES[phase]}${number}`
 }

@@ -1,5 +1,6 @@
 // Node 26 for Linux imports one function from libatomic, which python:slim, eclipse-temurin and Ubuntu lack.
 // This module defines that function in the binary, and removes the dependency.
+// It is JavaScript, because action-node.mjs runs it on old Node.
 import { readFileSync, writeFileSync } from 'node:fs'
 
 const LIBRARY = 'libatomic.so.1'
@@ -10,6 +11,8 @@ const EM_AARCH64 = 183
 /**
  * The machine code of `bool FUNCTION(size, pointer, expected, desired)`, by ELF machine. All calls in the pinned Node
  * pass the size 8. Any other size traps.
+ *
+ * @type {Readonly<Record<number, string[]>>}
  */
 const CODE = {
   [EM_X86_64]: [
@@ -58,6 +61,15 @@ const DT_NULL = 0
 const DT_NEEDED = 1
 const DT_VERNEEDNUM = 0x6fffffff
 
+/**
+ * @typedef {object} Section
+ * @property {number} index
+ * @property {number} header the position of its header in the file
+ * @property {number} address
+ * @property {number} offset the position of its content in the file
+ * @property {number} size in bytes
+ */
+
 /** A little-endian ELF64 file in memory. */
 class ElfFile {
   /** @param {Buffer} bytes */
@@ -81,19 +93,41 @@ class ElfFile {
     this.bytes.writeBigUInt64LE(BigInt(value), at)
   }
 
-  /** @param {string} name */
-  section(name) {
-    const names = this.sections[this.bytes.readUInt16LE(HEADER.namesSection)]
-    return this.sections.find(({ header }) => this.nameAt(header, names) === name)
+  /** @param {number} index */
+  sectionAt(index) {
+    const section = this.sections[index]
+    if (section === undefined) throw new Error(`The ELF file has no section ${index}`)
+    return section
   }
 
-  /** Returns the string whose offset in a string table is stored at the position `at`. */
+  /**
+   * @param {string} name
+   * @returns {Section}
+   */
+  section(name) {
+    const names = this.sectionAt(this.bytes.readUInt16LE(HEADER.namesSection))
+    const section = this.sections.find(({ header }) => this.nameAt(header, names) === name)
+    if (section === undefined) throw new Error(`The ELF file has no section ${name}`)
+    return section
+  }
+
+  /**
+   * Returns the string whose offset in a string table is stored at the position `at`.
+   *
+   * @param {number} at
+   * @param {Section} table
+   */
   nameAt(at, table = this.section('.dynstr')) {
     const start = table.offset + this.bytes.readUInt32LE(at)
     return this.bytes.toString('latin1', start, this.bytes.indexOf(0, start))
   }
 
-  /** Yields the positions of a linked list's entries. Each has the distance to the next one in `nextField`. */
+  /**
+   * Yields the positions of a linked list's entries.
+   *
+   * @param {number} first the position of the first entry
+   * @param {number} nextField the offset of the field that holds the distance to the next entry
+   */
   *list(first, nextField) {
     for (let at = first, distance = -1; distance !== 0; at += distance) {
       yield at
@@ -129,10 +163,15 @@ function importedSymbols(elf, requirement) {
  */
 function defineFunction(elf, { at, versionAt }) {
   const { bytes } = elf
-  const code = Buffer.from(CODE[bytes.readUInt16LE(HEADER.machine)].join(''), 'hex')
+  const machine = bytes.readUInt16LE(HEADER.machine)
+  const instructions = CODE[machine]
+  if (instructions === undefined) {
+    throw new Error(`Cannot define ${FUNCTION}: unsupported ELF machine ${machine}`)
+  }
+  const code = Buffer.from(instructions.join(''), 'hex')
   const plt = elf.section('.plt')
   const end = plt.offset + plt.size
-  if (end + code.length > elf.sections[plt.index + 1].offset) {
+  if (end + code.length > elf.sectionAt(plt.index + 1).offset) {
     throw new Error(`Cannot define ${FUNCTION}: the section .plt has too little padding`)
   }
   code.copy(bytes, end)
@@ -181,13 +220,15 @@ export function inlineLibatomic(path) {
   const elf = new ElfFile(readFileSync(path))
   const requirements = [...elf.list(elf.section('.gnu.version_r').offset, VERNEED.next)]
   const index = requirements.findIndex((at) => elf.nameAt(at + VERNEED.library) === LIBRARY)
-  const symbols = index < 0 ? [] : importedSymbols(elf, requirements[index])
+  const requirement = requirements[index]
+  const symbols = requirement === undefined ? [] : importedSymbols(elf, requirement)
+  const [symbol] = symbols
   const names = symbols.map(({ at }) => elf.nameAt(at)).join(', ')
-  if (names !== FUNCTION) {
+  if (requirement === undefined || symbol === undefined || names !== FUNCTION) {
     throw new Error(`${path} must import only ${FUNCTION} from ${LIBRARY}, but imports [${names}]`)
   }
-  defineFunction(elf, symbols[0])
-  removeRequirement(elf, requirements[index], requirements[index - 1])
+  defineFunction(elf, symbol)
+  removeRequirement(elf, requirement, requirements[index - 1])
   removeFromDynamicSection(elf)
   writeFileSync(path, elf.bytes)
 }
