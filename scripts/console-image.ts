@@ -1,16 +1,20 @@
 // Regenerates docs/images/console.png from a running broker. It needs `npm run build` and Chromium.
-import { fileURLToPath } from 'node:url'
+import { createRequire } from 'node:module'
+import { join } from 'node:path'
 import kafkajs from 'kafkajs'
 import { chromium } from 'playwright-core'
-import samsa from '../dist/index.cjs'
+import type * as Samsa from '../src/index.ts'
 
-const IMAGE = fileURLToPath(new URL('../docs/images/console.png', import.meta.url))
+// The types come from the sources, so that type checking needs no build.
+const samsa: typeof Samsa = createRequire(import.meta.url)('../dist/index.cjs')
+
+const IMAGE = join(import.meta.dirname, '../docs/images/console.png')
 
 const broker = await samsa.startBroker({
   profile: 'fast',
   seed: { topics: { orders: { partitions: 3 }, images: {} } },
 })
-const clientOf = (clientId) =>
+const clientOf = (clientId: string) =>
   new kafkajs.Kafka({ ...broker.clients.kafkajs(clientId), logLevel: kafkajs.logLevel.NOTHING })
 
 for (const groupId of ['billing', 'shipping']) {
@@ -35,7 +39,7 @@ const page = await browser.newPage({
   viewport: { width: 1180, height: 470 },
   deviceScaleFactor: 1.5,
 })
-await page.goto(broker.consoleUrl)
+await page.goto(broker.consoleUrl!)
 await page.getByText('Record is too large').waitFor()
 await page.screenshot({ path: IMAGE })
 await browser.close()

@@ -1,10 +1,14 @@
 // Regenerates docs/images/diagram.png from a running cluster. It needs `npm run build` and Chromium.
-import { fileURLToPath } from 'node:url'
+import { createRequire } from 'node:module'
+import { join } from 'node:path'
 import kafkajs from 'kafkajs'
 import { chromium } from 'playwright-core'
-import samsa from '../dist/index.cjs'
+import type * as Samsa from '../src/index.ts'
 
-const IMAGE = fileURLToPath(new URL('../docs/images/diagram.png', import.meta.url))
+// The types come from the sources, so that type checking needs no build.
+const samsa: typeof Samsa = createRequire(import.meta.url)('../dist/index.cjs')
+
+const IMAGE = join(import.meta.dirname, '../docs/images/diagram.png')
 const topic = 'orders'
 
 const browser = await chromium.launch({
@@ -29,16 +33,16 @@ await page.goto(`${cluster.controlUrl}/console/#/diagram`)
 await page.getByRole('region', { name: `${topic}-0` }).waitFor()
 await page.locator('#app').evaluate((app) => app.style.setProperty('height', 'auto'))
 
-const clientOf = (clientId) =>
+const clientOf = (clientId: string) =>
   new kafkajs.Kafka({ ...cluster.clients.kafkajs(clientId), logLevel: kafkajs.logLevel.NOTHING })
 const producer = clientOf('checkout').producer()
 await producer.connect()
-const send = (partition, acks) =>
+const send = (partition: number, acks: number) =>
   producer.send({ topic, acks, messages: [{ partition, value: 'order' }] })
 for (let index = 0; index < 13; index++) await send(index % 3, -1)
 
 // A leader loses the records that no follower has fetched.
-const leader = cluster.leaderOf(topic, 0)
+const leader = cluster.leaderOf(topic, 0)!
 cluster.isolate(leader.nodeId)
 for (let index = 0; index < 2; index++) await send(0, 1)
 await leader.kill()
@@ -63,7 +67,7 @@ await page.locator('.dg-label').first().waitFor({ state: 'detached' })
 
 for (const partition of [0, 1, 2, 0, 1, 0, 1]) await send(partition, -1)
 // A slow follower holds back the high watermark.
-cluster.degrade({ from: cluster.leaderOf(topic, 2).nodeId, to: leader.nodeId, delayMs: 20_000 })
+cluster.degrade({ from: cluster.leaderOf(topic, 2)!.nodeId, to: leader.nodeId, delayMs: 20_000 })
 for (let index = 0; index < 2; index++) await send(2, 1)
 await page.locator('button[data-replication=unreplicated]').nth(3).waitFor()
 await page.locator('.diagram').screenshot({ path: IMAGE })

@@ -2,7 +2,7 @@
 // Formats and lints the given paths, or by default the files that differ from the last commit.
 import { execFileSync, spawnSync } from 'node:child_process'
 
-const gitFiles = (...args) =>
+const gitFiles = (...args: string[]) =>
   execFileSync('git', [...args, '-z'], { encoding: 'utf8' })
     .split('\0')
     .filter(Boolean)

@@ -12,12 +12,12 @@ import {
 } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join, resolve } from 'node:path'
-import { fileURLToPath, pathToFileURL } from 'node:url'
+import { pathToFileURL } from 'node:url'
 
 const TIMEOUT_MS = 120_000
 /** Timeout of an install that builds the package, which takes under a minute on an idle machine. */
 const BUILD_TIMEOUT_MS = 600_000
-const root = resolve(dirname(fileURLToPath(import.meta.url)), '..')
+const root = resolve(import.meta.dirname, '..')
 const folder = mkdtempSync(join(tmpdir(), 'samsa-package-'))
 const cache = join(folder, 'cache')
 // Leave the user's cache untouched.
@@ -25,13 +25,19 @@ process.env.XDG_CACHE_HOME = cache
 let passed = 0
 let failed = 0
 
-function run(command, args, cwd = folder, timeout = TIMEOUT_MS) {
+/** A package in the output of `npm pack --json`. */
+interface Packed {
+  readonly filename: string
+  readonly files: readonly { readonly path: string }[]
+}
+
+function run(command: string, args: readonly string[], cwd = folder, timeout = TIMEOUT_MS): string {
   const result = spawnSync(command, args, { cwd, encoding: 'utf8', timeout })
   if (result.status === 0) return result.stdout
   throw new Error(`${command} ${args.join(' ')}: ${result.error ?? result.stdout + result.stderr}`)
 }
 
-async function check(name, action) {
+async function check(name: string, action: () => void | Promise<void>): Promise<void> {
   const startedMs = Date.now()
   try {
     await action()
@@ -39,15 +45,15 @@ async function check(name, action) {
     console.log(`ok ${name} (${((Date.now() - startedMs) / 1000).toFixed(1)} s)`)
   } catch (error) {
     failed++
-    console.log(`not ok ${name}\n${error.stack}`)
+    console.log(`not ok ${name}\n${error instanceof Error ? error.stack : error}`)
   }
 }
 
-function expect(condition, what) {
+function expect(condition: boolean, what: string): asserts condition {
   if (!condition) throw new Error(`expected ${what}`)
 }
 
-function write(name, text) {
+function write(name: string, text: string): void {
   writeFileSync(join(folder, name), text)
 }
 
@@ -109,7 +115,7 @@ import samsa = require('samsa')
 samsa.startBroker({ port: 0 }).then((broker) => broker.close())
 `
 
-function tsconfig(files) {
+function tsconfig(files: readonly string[]): string {
   const options = {
     strict: true,
     module: 'NodeNext',
@@ -122,7 +128,7 @@ function tsconfig(files) {
 }
 
 /** Starts the CLI with seed files, whose parsers are bundled, and checks that the seed is loaded. */
-async function tryCommand() {
+async function tryCommand(): Promise<void> {
   const command = join(folder, 'node_modules/.bin/samsa')
   const shell = process.platform === 'win32'
   write('seed.yaml', 'topics: { orders: { records: [{ value: a }] } }')
@@ -130,10 +136,10 @@ async function tryCommand() {
   const seeds = ['--seed', 'seed.yaml', '--seed', 'payments.csv']
   const args = ['--memory', '--port', '0', ...seeds]
   const child = spawn(command, args, { cwd: folder, shell })
-  const ended = new Promise((end) => child.on('close', (code) => end(code)))
+  const ended = new Promise<number | null>((end) => child.on('close', (code) => end(code)))
   let stdout = ''
   try {
-    const address = await new Promise((found, fail) => {
+    const address = await new Promise<string>((found, fail) => {
       const timer = setTimeout(() => fail(new Error(`not ready: ${stdout}`)), TIMEOUT_MS)
       child.on('close', () => fail(new Error('samsa exited before it was ready')))
       child.stdout.on('data', (text) => {
@@ -141,7 +147,7 @@ async function tryCommand() {
         const match = /ready at (\S+:\d+),/.exec(stdout)
         if (!match) return
         clearTimeout(timer)
-        found(match[1])
+        found(match[1]!)
       })
     })
     write(
@@ -164,29 +170,30 @@ async function tryCommand() {
 }
 
 /** Checks the startup output on a terminal. */
-async function tryTerminal() {
+async function tryTerminal(): Promise<void> {
   const command = `${join(folder, 'node_modules/.bin/samsa')} start --memory --port 0 --log-level info`
   const child = spawn('script', ['-qefc', command, '/dev/null'], { cwd: folder })
   let output = ''
-  await new Promise((found, fail) => {
+  await new Promise<void>((found, fail) => {
     const timer = setTimeout(() => fail(new Error(`not ready: ${output}`)), TIMEOUT_MS)
     child.on('close', () => fail(new Error(`samsa exited before it was ready: ${output}`)))
     child.stdout.on('data', (text) => {
       output += text
       if (!/ready at \S+:\d+,[\s\S]*Ctrl-C/.test(output)) return
       clearTimeout(timer)
-      found(undefined)
+      found()
     })
   }).finally(() => child.stdin.end('\u0003'))
   expect(/active controller/.test(output), `human-readable log output, not ${output}`)
 }
 
 try {
-  let tarball
+  let tarball = ''
   await check('npm pack', () => {
     const output = run('npm', ['pack', '--json', '--pack-destination', folder], root)
     // npm 11 prints an array, and npm 12 an object by package name.
-    const [packed] = Object.values(JSON.parse(output))
+    const [packed] = Object.values<Packed>(JSON.parse(output))
+    expect(packed !== undefined, `a package, not ${output}`)
     tarball = packed.filename
     const files = packed.files.map(({ path }) => path)
     for (const file of [
