@@ -161,7 +161,8 @@ t.test('a warning fails a test that has not asserted it', async (t) => {
   const failed = [...output.matchAll(/^not ok \S+ > ([\w ]+) > /gm)].map(([, name]) => name)
   t.strictSame(failed, ['emitted', 'asserted earlier', 'another', 'absent', 'library', 'command'])
   t.match(output, /closing, during the teardown of "teardown" in \S*warnings.test.ts/)
-  t.equal(counts.failed, 7)
+  t.match(output, /No warning matched \/space\//)
+  t.equal(counts.passed, 3)
 })
 
 const runDirectly = (file: string, env = {}) =>
