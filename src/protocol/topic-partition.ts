@@ -1,5 +1,3 @@
-import { groupBy } from '../util/group-by.ts'
-
 export interface TopicPartition {
   readonly topic: string
   readonly partition: number
@@ -12,7 +10,7 @@ export const partitionName = ({ topic, partition }: TopicPartition): string =>
 /** Groups items by topic, in the order of first appearance. */
 export const groupByTopic = <Item extends { readonly topic: string }>(
   items: Iterable<Item>,
-): [topic: string, items: Item[]][] => [...groupBy(items, ({ topic }) => topic)]
+): [topic: string, items: Item[]][] => [...Map.groupBy(items, ({ topic }) => topic)]
 
 /** Compares by topic, then by partition. */
 export function byTopicPartition(a: TopicPartition, b: TopicPartition): number {

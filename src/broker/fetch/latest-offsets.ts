@@ -9,7 +9,6 @@ import { failureFields } from '../../network/failure-fields.ts'
 import { ErrorCode, KafkaError } from '../../protocol/errors.ts'
 import { ListOffsetsRequest, ListOffsetsResponse } from '../../protocol/schema/list-offsets.ts'
 import type { TopicPartition } from '../../protocol/topic-partition.ts'
-import { groupBy } from '../../util/group-by.ts'
 import type { OtherBrokers } from '../cluster/other-brokers.ts'
 import type { ReplicaManager } from '../replica-manager.ts'
 
@@ -35,7 +34,7 @@ export class LeadersLatestOffsets implements LatestOffsets {
   }
 
   async of(partitions: readonly TopicPartition[]): Promise<readonly LatestOffset[]> {
-    const byLeader = groupBy(partitions, (each) => this.#leaderOf(each))
+    const byLeader = Map.groupBy(partitions, (each) => this.#leaderOf(each))
     const found = new Map<TopicPartition, LatestOffset>()
     await Promise.all(
       [...byLeader].map(async ([leader, led]) => {
@@ -102,7 +101,7 @@ function unknown(errorCode: ErrorCode): LatestOffset {
 }
 
 function requestFor(partitions: readonly TopicPartition[]): ListOffsetsRequest {
-  const byTopic = groupBy(partitions, ({ topic }) => topic)
+  const byTopic = Map.groupBy(partitions, ({ topic }) => topic)
   return {
     replicaId: CONSUMER_REPLICA_ID,
     isolationLevel: 0,

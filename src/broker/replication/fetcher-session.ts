@@ -1,7 +1,6 @@
 import type { Input } from '../../protocol/codec/index.ts'
 import { ErrorCode } from '../../protocol/errors.ts'
 import type { FetchRequest, FetchResponse } from '../../protocol/schema/fetch.ts'
-import { groupBy } from '../../util/group-by.ts'
 import { INITIAL_EPOCH, nextEpoch } from '../fetch/fetch-session.ts'
 import type { FetchPosition } from './followed-partition.ts'
 
@@ -111,6 +110,6 @@ function toRequestTopics<T>(
   target: Iterable<FetchTarget>,
   partitionOf: (target: FetchTarget) => T,
 ): { topicId: string; partitions: T[] }[] {
-  const topics = groupBy(target, ({ topicId }) => topicId)
+  const topics = Map.groupBy(target, ({ topicId }) => topicId)
   return [...topics].map(([topicId, own]) => ({ topicId, partitions: own.map(partitionOf) }))
 }

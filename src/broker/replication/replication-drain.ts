@@ -4,7 +4,6 @@ import { NO_LEADER } from '../../metadata/topic.ts'
 import { ListOffsetsRequest, ListOffsetsResponse } from '../../protocol/schema/list-offsets.ts'
 import { MetadataRequest, MetadataResponse } from '../../protocol/schema/metadata.ts'
 import { partitionName } from '../../protocol/topic-partition.ts'
-import { groupBy } from '../../util/group-by.ts'
 import type { OtherBrokers } from '../cluster/other-brokers.ts'
 import type { Partition } from '../partition.ts'
 import type { ReplicaManager } from '../replica-manager.ts'
@@ -83,7 +82,7 @@ export class ReplicationDrain {
     return this.#waitWhile(MAX_FOLLOWING_MS, () => {
       const followed = this.replicas.onlinePartitions().filter((each) => this.#isElectable(each))
       const unknown = followed.filter(({ name }) => !this.#leaderEndOffsets.has(name))
-      for (const [leaderId, partitions] of groupBy(unknown, ({ leader }) => leader)) {
+      for (const [leaderId, partitions] of Map.groupBy(unknown, ({ leader }) => leader)) {
         this.#startQuery(leaderId, partitions)
       }
       return unknown.length > 0 || followed.some((each) => this.#isBusy(each))
@@ -117,7 +116,7 @@ export class ReplicationDrain {
     })
     // The leader lists this broker until it has applied the shutdown.
     if (brokers.some(({ nodeId }) => nodeId === this.nodeId)) return
-    const topics = [...groupBy(partitions, ({ topic }) => topic)].map(([name, ofTopic]) => ({
+    const topics = [...Map.groupBy(partitions, ({ topic }) => topic)].map(([name, ofTopic]) => ({
       name,
       partitions: ofTopic.map(({ partition, leaderEpoch }) => ({
         partitionIndex: partition,

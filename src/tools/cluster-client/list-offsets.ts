@@ -2,7 +2,6 @@ import type { RequestClient } from '../../client/node-client.ts'
 import { ErrorCode } from '../../protocol/errors.ts'
 import { ListOffsetsRequest, ListOffsetsResponse } from '../../protocol/schema/list-offsets.ts'
 import { groupByTopic, partitionName, type TopicPartition } from '../../protocol/topic-partition.ts'
-import { groupBy } from '../../util/group-by.ts'
 import type { Brokers, PartitionQuery, RouteOptions } from './brokers.ts'
 import type { ClusterClient } from './cluster-client.ts'
 import { type LedPartition, noLeaderError, partitionsIn } from './metadata.ts'
@@ -81,7 +80,7 @@ export async function queryLeaders(
   partitions: readonly LedPartition[],
   query: OffsetQuery<LedPartition>,
 ): Promise<Offsets> {
-  const leaders = [...groupBy(partitions, ({ leader }) => leader)].filter(([id]) => id >= 0)
+  const leaders = [...Map.groupBy(partitions, ({ leader }) => leader)].filter(([id]) => id >= 0)
   const results = await Promise.all(leaders.map(([id, own]) => query(brokers.broker(id), own)))
   return offsetsByName(results.flat())
 }

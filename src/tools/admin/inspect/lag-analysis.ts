@@ -1,7 +1,6 @@
 // Finds how old a group's lag is, whether it shrinks, and where it comes from. It works with any Kafka cluster.
 
 import type { TopicPartition } from '../../../protocol/topic-partition.ts'
-import { groupBy } from '../../../util/group-by.ts'
 import type { Brokers } from '../../cluster-client/brokers.ts'
 import type { GroupMemberView } from '../views.ts'
 import {
@@ -120,7 +119,7 @@ const lagOf = (rows: readonly LagRow[]): number => total(rows, ({ lag }) => lag)
 
 function causeOf({ rows, members, state, samples }: LagInput): LagCause {
   const sorted = rows.toSorted((a, b) => b.lag - a.lag)
-  const topics = [...groupBy(sorted, ({ topic }) => topic).values()]
+  const topics = [...Map.groupBy(sorted, ({ topic }) => topic).values()]
   const topic = topics.reduce((a, b) => (lagOf(b) > lagOf(a) ? b : a))
   const hasCommits = (some: readonly LagRow[]): boolean =>
     Boolean(samples?.progressOf(some)?.commits)

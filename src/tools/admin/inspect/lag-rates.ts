@@ -1,7 +1,6 @@
 // Measures how fast a group's offsets and the ends of its partitions advance.
 
 import { partitionName, type TopicPartition } from '../../../protocol/topic-partition.ts'
-import { groupBy } from '../../../util/group-by.ts'
 
 /** A shorter time in ms between two commits gives no reliable rate. */
 const MIN_SPAN_MS = 4000
@@ -126,7 +125,7 @@ export function trendOf(rows: readonly LagRow[], samples: OffsetSamples | undefi
   const producedPerSecond = all?.producedPerSecond ?? null
   const unknown = { watchedMs, producedPerSecond, consumedPerSecond: null, remainingMs: null }
   if (samples === undefined || all === undefined) return { kind: 'unknown', ...unknown }
-  const members = [...groupBy(rows, ({ owner }) => owner).values()].map(
+  const members = [...Map.groupBy(rows, ({ owner }) => owner).values()].map(
     (own): MemberProgress => ({ ...samples.progressOf(own)!, lag: total(own, ({ lag }) => lag) }),
   )
   const maxLag = Math.max(...members.map(({ lag }) => lag))

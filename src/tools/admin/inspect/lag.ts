@@ -4,7 +4,6 @@ import { WorkBudget } from '../../../env/time/scheduler.ts'
 import { ErrorCode } from '../../../protocol/errors.ts'
 import { baseOffset, isControl, nextOffset, recordsCount } from '../../../protocol/records/index.ts'
 import { partitionName, type TopicPartition } from '../../../protocol/topic-partition.ts'
-import { groupBy } from '../../../util/group-by.ts'
 import { mapInBatches } from '../../../util/map-in-batches.ts'
 import type { Brokers } from '../../cluster-client/brokers.ts'
 import { type FetchedPartition, fetchPartitions } from '../../cluster-client/consumer/fetch.ts'
@@ -68,11 +67,13 @@ export async function lagsAt(
   search: LagSearch,
 ): Promise<ReadonlyMap<Position, number>> {
   const behind = positions.filter((each) => offsetsAfter(each) > 0)
-  const searches = [...groupBy(behind, ({ place }) => partitionName(place)).values()].map((own) => {
-    const { place } = own[0]!
-    const offsets = [...new Set(own.map(startOf))].sort((a, b) => a - b)
-    return { own, place, offsets, drainedOffset: place.highWatermark }
-  })
+  const searches = [...Map.groupBy(behind, ({ place }) => partitionName(place)).values()].map(
+    (own) => {
+      const { place } = own[0]!
+      const offsets = [...new Set(own.map(startOf))].sort((a, b) => a - b)
+      return { own, place, offsets, drainedOffset: place.highWatermark }
+    },
+  )
   const budget = { search, bytes: search === 'bounded' ? MAX_SEARCHED_BYTES : Infinity }
   await findDrainedOffsets(brokers, searches, budget)
   const lags = new Map(positions.map((each) => [each, 0]))
@@ -96,7 +97,7 @@ async function findDrainedOffsets(
   const work = new WorkBudget(PARTITIONS_PER_FETCH)
   while (pending.length > 0 && budget.bytes > 0) {
     const some = pending.splice(0, PARTITIONS_PER_FETCH)
-    const byLeader = [...groupBy(some, ({ place }) => place.leader).values()]
+    const byLeader = [...Map.groupBy(some, ({ place }) => place.leader).values()]
     await Promise.all(byLeader.map((led) => checkHighestPositions(brokers, led, budget)))
     pending.unshift(...some.filter(({ offsets }) => offsets.length > 0))
     await work.spend(some.length)

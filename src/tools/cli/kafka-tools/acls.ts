@@ -1,7 +1,6 @@
 import type { RequestClient } from '../../../client/node-client.ts'
 import { aclCode, aclName } from '../../../security/acl/acl-codes.ts'
 import { CLUSTER_NAME } from '../../../security/authorizer.ts'
-import { groupBy } from '../../../util/group-by.ts'
 import {
   type AclFilter,
   type AclsOfResource,
@@ -198,7 +197,7 @@ async function list(call: ToolCall): Promise<void> {
   for (const principal of principals.length > 0 ? principals : [undefined]) {
     if (principal !== undefined) print(`ACLs for principal \`${principal}\``)
     // Several filters may match the same resource, each with all of its entries.
-    for (const [text, [resource]] of groupBy(found, resourceText)) {
+    for (const [text, [resource]] of Map.groupBy(found, resourceText)) {
       const acls = resource!.acls.filter((acl) => acl.principal === (principal ?? acl.principal))
       if (acls.length > 0) print(`Current ACLs for resource \`${text}\`:\n${entryLines(acls)}\n`)
     }

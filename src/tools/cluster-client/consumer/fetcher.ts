@@ -1,6 +1,5 @@
 import { ErrorCode, KafkaError } from '../../../protocol/errors.ts'
 import { partitionName } from '../../../protocol/topic-partition.ts'
-import { groupBy } from '../../../util/group-by.ts'
 import type { ClusterClient } from '../cluster-client.ts'
 import { EARLIEST, LATEST, offsetIn, offsetsByName, timestampQuery } from '../list-offsets.ts'
 import { namedError } from '../response-errors.ts'
@@ -80,7 +79,7 @@ export class Fetcher {
     const due = positions.filter(
       ({ topic, retryAtMs }) => retryAtMs <= nowMs && !list?.hasFailed(topic),
     )
-    for (const [leader, own] of groupBy(due, (each) => this.subscription.leaderOf(each))) {
+    for (const [leader, own] of Map.groupBy(due, (each) => this.subscription.leaderOf(each))) {
       const unknown = own.filter(({ needsLookup }) => needsLookup)
       if (typeof leader !== 'number') this.#fail(own, leader)
       else if (unknown.length > 0) this.#startLookup(leader, unknown)

@@ -1,4 +1,3 @@
-import { groupBy } from '../../../util/group-by.ts'
 import type { CaptureGap, Exchange } from '../../capture/exchange.ts'
 import type { Background } from '../../capture/explain/story/sentence.ts'
 import {
@@ -257,7 +256,7 @@ function listClients(
   snapshot: ClusterSnapshot,
 ): readonly ListedClient[] {
   const { groups, traffic, background, history, diagnosis } = snapshot
-  const members = groupBy(groups.flatMap(assignedMembers), ({ clientId }) => clientId)
+  const members = Map.groupBy(groups.flatMap(assignedMembers), ({ clientId }) => clientId)
   const readers = traffic.readers.filter(({ fetches }) => !fetches[0]!.connection.isClosed)
   const connected = history.connections.filter(isOpen).flatMap(({ clientId }) => clientId || [])
   const evidence = diagnosis.problems
@@ -366,7 +365,7 @@ function takeSnapshot(input: ClientsInput): ClusterSnapshot {
     pending ??= transactionsOverview(input.brokers)
     return pending
   }
-  return { ...input, transactions, captured: groupBy(input.capture.exchanges, clientNameOf) }
+  return { ...input, transactions, captured: Map.groupBy(input.capture.exchanges, clientNameOf) }
 }
 
 /** Returns the latest significant request, preferring produce and fetch to heartbeats and metadata. */

@@ -1,7 +1,6 @@
 // Separates the consumers and producers that share a client id.
 
 import { listed } from '../../../util/format.ts'
-import { groupBy } from '../../../util/group-by.ts'
 import type { Exchange } from '../../capture/exchange.ts'
 import { type AssignedMember, attribute, MEMBERSHIP_APIS } from '../../diagnostics/attribution.ts'
 import type { RecentClient } from '../../diagnostics/diagnosis/checks/recent-clients.ts'
@@ -50,7 +49,10 @@ export function instancesOf(
   }
   for (const member of members) add(memberIdentity(member, members), [])
   if (attribution.hasStandalone) add({ label: STANDALONE }, [])
-  for (const exchanges of groupBy(client.exchanges, ({ connection }) => connection.id).values()) {
+  for (const exchanges of Map.groupBy(
+    client.exchanges,
+    ({ connection }) => connection.id,
+  ).values()) {
     add(identify(exchanges, attribution), exchanges)
   }
   const all = [...instances.values()]

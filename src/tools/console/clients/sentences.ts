@@ -1,4 +1,3 @@
-import { groupBy } from '../../../util/group-by.ts'
 import {
   type ActivityLine,
   type ClientActivity,
@@ -20,10 +19,10 @@ export function sentencesFor(
   rows: readonly ClientInstance[],
   activity: readonly ClientActivity[],
 ): Sentences {
-  const rowsByName = groupBy(rows, ({ name }) => name)
+  const rowsByName = Map.groupBy(rows, ({ name }) => name)
   const byRow = new Map<ClientInstance, readonly ActivityLine[]>()
   const shown = new Set<ClientActivity>()
-  for (const [row, all] of groupBy(activity, (each) =>
+  for (const [row, all] of Map.groupBy(activity, (each) =>
     rowOf(each, rowsByName.get(each.client) ?? []),
   )) {
     if (row === undefined) continue

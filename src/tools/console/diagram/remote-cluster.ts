@@ -2,7 +2,6 @@ import type { RequestClient } from '../../../client/node-client.ts'
 import { systemClock } from '../../../env/time/clock.ts'
 import type { PartitionImage } from '../../../metadata/topic.ts'
 import { partitionName } from '../../../protocol/topic-partition.ts'
-import { groupBy } from '../../../util/group-by.ts'
 import { listGroups } from '../../admin/groups.ts'
 import { ifSupported } from '../../admin/if-supported.ts'
 import { committedOffsets, describeGroup } from '../../admin/inspect/groups.ts'
@@ -118,18 +117,20 @@ export class RemoteCluster {
   offsets(
     partitions: readonly DiagramPartition[],
   ): ReadonlyMap<DiagramPartition, LogOffsets | undefined> {
-    const entries = [...groupBy(partitions, ({ leader }) => leader)].flatMap(([leader, led]) => {
-      const load = async () => {
-        const client = this.context.brokers().leader(led[0]!.topic, led[0]!.partition)
-        return partitionOffsets(onlyBroker(client, this.context.brokers()), partitionIndexes(led))
-      }
-      const found = this.#latest(
-        `the offsets on broker ${leader}`,
-        load,
-        led.map(partitionName).join(),
-      )
-      return led.map((each) => [each, found?.get(each.topic, each.partition)] as const)
-    })
+    const entries = [...Map.groupBy(partitions, ({ leader }) => leader)].flatMap(
+      ([leader, led]) => {
+        const load = async () => {
+          const client = this.context.brokers().leader(led[0]!.topic, led[0]!.partition)
+          return partitionOffsets(onlyBroker(client, this.context.brokers()), partitionIndexes(led))
+        }
+        const found = this.#latest(
+          `the offsets on broker ${leader}`,
+          load,
+          led.map(partitionName).join(),
+        )
+        return led.map((each) => [each, found?.get(each.topic, each.partition)] as const)
+      },
+    )
     return new Map(entries)
   }
 

@@ -2,7 +2,6 @@ import { hasVersion } from '../../../protocol/codec/message.ts'
 import { FetchRequest } from '../../../protocol/schema/fetch.ts'
 import { ProduceRequest } from '../../../protocol/schema/produce.ts'
 import { partitionName, type TopicPartition } from '../../../protocol/topic-partition.ts'
-import { groupBy } from '../../../util/group-by.ts'
 import type { Capture } from '../../capture/capture.ts'
 import type { Exchange } from '../../capture/exchange.ts'
 import type { KnownSession } from '../../capture/explain/story/fetch-sessions.ts'
@@ -82,7 +81,7 @@ export class Traffic {
     )
     this.#revision = this.capture.revision
     const series = [
-      ...groupBy(changed, ({ connection, api }) => `${connection.id}/${api}`).values(),
+      ...Map.groupBy(changed, ({ connection, api }) => `${connection.id}/${api}`).values(),
     ]
     const newest = new Set(series.map((each) => each.at(-1)))
     const sample = series
@@ -127,7 +126,7 @@ export class Traffic {
       }),
     )
     this.#assignments = new Map(members.map((each) => [each.memberId, each]))
-    for (const [clientId, all] of groupBy(
+    for (const [clientId, all] of Map.groupBy(
       [...this.#connections.values()],
       (each) => each.clientId,
     )) {
@@ -167,7 +166,7 @@ export class Traffic {
       )
       .filter((each) => nowMs - each.atMs < VISIBLE_MS[each.role])
       .sort((a, b) => b.atMs - a.atMs)
-    return [...groupBy(all, ({ role, clientId }) => `${role}/${clientId}`).values()].map(
+    return [...Map.groupBy(all, ({ role, clientId }) => `${role}/${clientId}`).values()].map(
       ([last]) => last!,
     )
   }

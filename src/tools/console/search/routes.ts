@@ -1,5 +1,4 @@
 import { partitionName } from '../../../protocol/topic-partition.ts'
-import { groupBy } from '../../../util/group-by.ts'
 import { TopicGroups } from '../../admin/inspect/topic-groups.ts'
 import { selectsTopic, splitTopicList } from '../../cluster-client/topic-selection.ts'
 import { badRequest, withBadRequestErrors } from '../../http/http-error.ts'
@@ -83,7 +82,7 @@ export const searchRoutes = (): readonly Route<ConsoleContext>[] => [
       if (records.length > MAX_ROWS) throw badRequest(`Too many records: the limit is ${MAX_ROWS}`)
       const topics = [...new Set(records.map(({ topic }) => topic))]
       const groups = await TopicGroups.load(context.brokers(), topics)
-      const starts = groupBy(await recordedStarts(context), partitionName)
+      const starts = Map.groupBy(await recordedStarts(context), partitionName)
       return {
         records: records.map((record) => {
           const notCommittedBy = groups.notCommittedPast(record)

@@ -4,7 +4,6 @@ import { WILDCARD_RESOURCE } from '../../../metadata/acl-index.ts'
 import { isTopicName } from '../../../metadata/topic-name.ts'
 import { IMPLIED_BY } from '../../../security/acl/standard-authorizer.ts'
 import { AclOperation, type Permission, ResourceType } from '../../../security/authorizer.ts'
-import { groupBy } from '../../../util/group-by.ts'
 import { type NamePrefix, type PrefixReason, variableNames } from './variable-names.ts'
 
 /** The operations to allow on one name or prefix. */
@@ -28,7 +27,7 @@ export function leastAcls<P extends Permission>(used: readonly P[]): readonly Le
     ({ type, operation }) => type === ResourceType.TOPIC && operation === WRITE,
   )
   const needed = valid.filter(({ operation }) => !writes || operation !== IDEMPOTENT_WRITE)
-  const byType = groupBy(needed, ({ type }) => type)
+  const byType = Map.groupBy(needed, ({ type }) => type)
   const groupIds = namesOf(byType.get(ResourceType.GROUP) ?? [])
   return [...byType]
     .sort(([a], [b]) => a - b)
@@ -55,7 +54,7 @@ function patternsOf<P extends Permission>(
     const isPrefix = Boolean(prefix) || resourceName === WILDCARD_RESOURCE
     return { name: prefix || resourceName, isPrefix, reason }
   }
-  const byPattern = groupBy(permissions, (each) => {
+  const byPattern = Map.groupBy(permissions, (each) => {
     const { name, isPrefix } = patternOf(each)
     return `${name}\0${isPrefix}`
   })

@@ -1,7 +1,6 @@
 // Finds the names that change between starts of a service, which only a prefixed ACL can allow.
 
 import { ResourceType } from '../../../security/authorizer.ts'
-import { groupBy } from '../../../util/group-by.ts'
 
 /** Why a rule is a prefix. */
 export type PrefixReason = 'random' | 'numbered' | 'streams'
@@ -65,7 +64,7 @@ function fixedPart(name: string, end: number): string {
 
 /** Finds the names that differ only in their numbers, such as those of a producer pool. */
 function* numberedNames(names: readonly string[]): Iterable<[string, NamePrefix]> {
-  for (const same of groupBy(names, (name) => name.split(/\d+/).join('0')).values()) {
+  for (const same of Map.groupBy(names, (name) => name.split(/\d+/).join('0')).values()) {
     if (same.length < 2) continue
     const parts = same.map((name) => name.split(/(\d+)/))
     const first = parts[0]!

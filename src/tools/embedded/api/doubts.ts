@@ -2,7 +2,6 @@
 
 import { partitionName } from '../../../protocol/topic-partition.ts'
 import { listed } from '../../../util/format.ts'
-import { groupBy } from '../../../util/group-by.ts'
 import type { DeliveryWatch } from '../../diagnostics/watch/delivery-watch.ts'
 import type { Reader } from '../../diagnostics/watch/fetch-watch.ts'
 import type { Absence } from '../nodes/absentee.ts'
@@ -125,7 +124,7 @@ function sharedDeliveries(
   written: readonly PartitionEnd[],
 ): Doubt[] {
   if (all.length < 2) return []
-  const commits = groupBy(
+  const commits = Map.groupBy(
     all.flatMap(({ group, report }) => report.offsets.map((each) => ({ ...each, group }))),
     partitionName,
   )

@@ -1,5 +1,4 @@
 import { partitionName } from '../../../protocol/topic-partition.ts'
-import { groupBy } from '../../../util/group-by.ts'
 import type { DeliveryWatch } from '../../diagnostics/watch/delivery-watch.ts'
 import { listLast, MAX_LISTED } from '../checks/summaries.ts'
 import { formatOffset, subscriptionsOf } from './condition-waiter.ts'
@@ -75,7 +74,7 @@ export function describeSharedClientId(
       const open = readers.filter(
         ({ connection, position }) => connection.isOpen && position.runs.length > 0,
       )
-      for (const [clientId, same] of groupBy(open, ({ connection }) => connection.clientId)) {
+      for (const [clientId, same] of Map.groupBy(open, ({ connection }) => connection.clientId)) {
         if (new Set(same.map(({ position }) => position.runs[0]!.from)).size < 2) continue
         const id = clientId ? `share the client id ${clientId}` : 'have no client id'
         return `consumers of ${lagging.topic} that ${id}, so the start of group ${group.groupId} is unknown. Give each group its own client id.`

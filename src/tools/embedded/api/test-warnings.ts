@@ -3,7 +3,6 @@ import { DecodeError } from '../../../protocol/codec/index.ts'
 import { KafkaError } from '../../../protocol/errors.ts'
 import { partitionName } from '../../../protocol/topic-partition.ts'
 import { listed } from '../../../util/format.ts'
-import { groupBy } from '../../../util/group-by.ts'
 import { groupIds } from '../../admin/inspect/groups.ts'
 import type { GroupDescription, GroupReport } from '../../admin/views.ts'
 import {
@@ -289,7 +288,7 @@ export class TestWarnings {
         [...report.offsets, ...report.uncommitted].filter(({ lag }) => lag).map(partitionName),
       )
       const lagging = ends.filter((end) => behind.has(partitionName(end)))
-      return [...groupBy(lagging, (end) => this.#stateOf(progress, end))].flatMap(
+      return [...Map.groupBy(lagging, (end) => this.#stateOf(progress, end))].flatMap(
         ([state, same]) =>
           state === undefined ? [] : { groupId: group.groupId, topics: topicsOf(same), state },
       )

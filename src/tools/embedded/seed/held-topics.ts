@@ -1,7 +1,6 @@
 // The messages about settings that can delete records which earlier settings retain.
 
 import { listed } from '../../../util/format.ts'
-import { groupBy } from '../../../util/group-by.ts'
 import type { StricterSetting } from './cleanup-hold.ts'
 import { UNKNOWN_LIMIT } from './cleanup-settings.ts'
 
@@ -27,7 +26,10 @@ const topicsText = (topics: readonly string[]): string =>
   listed(topics.toSorted(), MAX_NAMED_TOPICS)
 
 const byCause = (stricter: readonly StricterSetting[]): [cause: string, topics: string[]][] =>
-  [...groupBy(stricter, causeOf)].map(([cause, same]) => [cause, same.map(({ topic }) => topic)])
+  [...Map.groupBy(stricter, causeOf)].map(([cause, same]) => [
+    cause,
+    same.map(({ topic }) => topic),
+  ])
 
 function causeOf({ setting, before, after }: StricterSetting): string {
   const name = setting.startsWith('log.') ? setting : `the topic config ${setting}`

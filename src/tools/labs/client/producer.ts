@@ -1,7 +1,6 @@
 import { ErrorCode, errorName, KafkaError } from '../../../protocol/errors.ts'
 import { buildBatch, type CompressionType } from '../../../protocol/records/index.ts'
 import { ProduceRequest } from '../../../protocol/schema/produce.ts'
-import { groupBy } from '../../../util/group-by.ts'
 import type { ClusterClient } from '../../cluster-client/cluster-client.ts'
 import { requireKnown, type TopicMetadata } from '../../cluster-client/metadata.ts'
 import {
@@ -109,7 +108,7 @@ export class Producer {
 
   async #send(batches: readonly OpenBatch[]): Promise<readonly SendResult[]> {
     const leaders = await this.#knownLeaders()
-    const byLeader = groupBy(batches, ({ partition }) => leaders.get(partition)!)
+    const byLeader = Map.groupBy(batches, ({ partition }) => leaders.get(partition)!)
     const requests = [...byLeader].map(([leader, those]) => this.#request(leader, those))
     const sent = (await Promise.all(requests)).flat()
     // The leader may have changed.

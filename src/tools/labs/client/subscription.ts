@@ -15,7 +15,6 @@ import {
   ConsumerProtocolAssignment,
   ConsumerProtocolSubscription,
 } from '../../../protocol/schema/consumer-protocol.ts'
-import { groupBy } from '../../../util/group-by.ts'
 import { type Partitions, split } from './assignors.ts'
 
 /**
@@ -66,7 +65,7 @@ interface TopicPartitions {
 }
 
 function toTopicPartitions(partitions: Partitions): { topic: string; partitions: number[] }[] {
-  const topics = groupBy(partitions.map(split), ([topic]) => topic)
+  const topics = Map.groupBy(partitions.map(split), ([topic]) => topic)
   return [...topics].map(([topic, own]) => ({ topic, partitions: own.map(([, index]) => index) }))
 }
 

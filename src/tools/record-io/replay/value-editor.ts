@@ -1,5 +1,4 @@
 import { isUtf8 } from '../../../env/values.ts'
-import { groupBy } from '../../../util/group-by.ts'
 import type { DecodedJson } from '../../schema-registry/decoding/data-job.ts'
 import { encodedData } from '../../schema-registry/decoding/framing.ts'
 import type { Formats } from '../../schema-registry/formats.ts'
@@ -47,7 +46,7 @@ export class ValueEditor {
         throw new TypeError(`${row.at}.value is binary data, so its fields cannot be shifted`)
       }
     }
-    for (const [schema, own] of groupBy(serialized, (each) => each.schema)) {
+    for (const [schema, own] of Map.groupBy(serialized, (each) => each.schema)) {
       for (const { index, data, edited } of await this.#editWith(schema, own, rows, edit)) {
         values[index] = withData(values[index]!, data.length, edited)
       }
@@ -84,7 +83,7 @@ export class ValueEditor {
       return { value, message: text.message, json: edit(text, value.index) }
     })
     const results = []
-    for (const [message, own] of groupBy(texts, (each) => each.message)) {
+    for (const [message, own] of Map.groupBy(texts, (each) => each.message)) {
       const jsons = own.map(({ json }) => json)
       const { data, ends, problem } = await this.formats.encode(schemaType, source, jsons, message)
       if (problem !== undefined) {

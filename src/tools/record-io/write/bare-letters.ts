@@ -1,5 +1,4 @@
 import { contentBytes } from '../../../protocol/records/record.ts'
-import { groupBy } from '../../../util/group-by.ts'
 import type { Brokers } from '../../cluster-client/brokers.ts'
 import type { Origin } from './dead-letter-headers.ts'
 import { readOriginals } from './original-records.ts'
@@ -40,13 +39,13 @@ export class BareLetters {
    */
   async readOriginals(brokers: Brokers, to: string | undefined): Promise<string[]> {
     const restored = new Map<string, number>()
-    const byPartition = groupBy(
+    const byPartition = Map.groupBy(
       this.#letters,
       ({ origin }) => `${origin.topic}-${origin.partition}`,
     )
     for (const letters of byPartition.values()) {
       const { topic, partition = -1 } = letters[0]!.origin
-      const missing = new Map(groupBy(letters, ({ origin }) => origin.shareOffset!))
+      const missing = new Map(Map.groupBy(letters, ({ origin }) => origin.shareOffset!))
       await readOriginals(brokers, { topic, partition }, new Set(missing.keys()), (original) => {
         for (const { at } of missing.get(original.offset)!) {
           countTopic(restored, topic)

@@ -8,7 +8,6 @@ import { NodeDisk } from '../../../../env/disk/node-disk.ts'
 import { exitProcess } from '../../../../env/process/signals.ts'
 import { partitionName } from '../../../../protocol/topic-partition.ts'
 import { counted, listed } from '../../../../util/format.ts'
-import { groupBy } from '../../../../util/group-by.ts'
 import { samsaCommand, shellOption } from '../../../../util/shell-quote.ts'
 import type { ClusterClient } from '../../../cluster-client/cluster-client.ts'
 import {
@@ -98,7 +97,7 @@ async function cloneFrom(
       format: CLONE_FORMAT,
       version: CLONE_VERSION,
       createdAt: new Date(call.clock.now()).toISOString(),
-      topics: [...groupBy(copied, ({ range }) => range.topic)].map(([name, own]) => ({
+      topics: [...Map.groupBy(copied, ({ range }) => range.topic)].map(([name, own]) => ({
         name,
         // A single broker has no choice.
         ...(brokers.nodeIds.length > 1 && {
@@ -194,7 +193,7 @@ function output(
   copied: readonly CopiedPartition[],
   notes: readonly string[],
 ): CommandOutput {
-  const topics = [...groupBy(copied, ({ range }) => range.topic)].map(([name, own]) => ({
+  const topics = [...Map.groupBy(copied, ({ range }) => range.topic)].map(([name, own]) => ({
     name,
     records: own.reduce((sum, { recordCount }) => sum + recordCount, 0),
     bytes: own.reduce((sum, { stored }) => sum + (stored.file?.bytes ?? 0), 0),

@@ -1,5 +1,4 @@
 import { counted, formatDuration, listed } from '../../../../util/format.ts'
-import { groupBy } from '../../../../util/group-by.ts'
 import {
   type ActivityLine,
   activityLine,
@@ -133,7 +132,7 @@ function noteLines(notes: readonly Problem[], layout: Layout): Lines {
   const { isComplete, paint = plain } = layout
   const shown = isComplete
     ? notes.map((each) => [each])
-    : [...groupBy(notes, ({ rule }) => rule).values()].slice(0, MAX_NOTES)
+    : [...Map.groupBy(notes, ({ rule }) => rule).values()].slice(0, MAX_NOTES)
   const lines = shown.flatMap((same) => {
     const { title, rule, cause, findings, remedy } = same[0]!
     const example = same.length > 1 ? `For ${subjectText(same[0]!)}: ` : ''

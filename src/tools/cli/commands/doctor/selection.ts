@@ -1,5 +1,4 @@
 import { listed } from '../../../../util/format.ts'
-import { groupBy } from '../../../../util/group-by.ts'
 import {
   activityLine,
   type ClientActivity,
@@ -36,7 +35,7 @@ export interface SelectedDiagnosis extends Diagnosis {
 export function select(diagnosis: Diagnosis, given: readonly Selector[]): SelectedDiagnosis {
   if (given.length === 0) return diagnosis
   const selectors = given.flatMap((each) => resolve(each, diagnosis))
-  const kinds = [...groupBy(selectors, ({ kind }) => kind).values()]
+  const kinds = [...Map.groupBy(selectors, ({ kind }) => kind).values()]
   const filter = <T>(all: readonly T[], matches: (item: T, selector: Selector) => boolean): T[] =>
     all.filter((item) => kinds.every((same) => same.some((each) => matches(item, each))))
   const activity = filter(diagnosis.activity, matchesClient)

@@ -4,7 +4,6 @@ import { isStdoutFile } from '../../../../env/process/stdout-file.ts'
 import { partitionName } from '../../../../protocol/topic-partition.ts'
 import { addToMessage, withAdvice } from '../../../../util/error-message.ts'
 import { counted } from '../../../../util/format.ts'
-import { groupBy } from '../../../../util/group-by.ts'
 import { samsaCommand, shellOption } from '../../../../util/shell-quote.ts'
 import { END, FIRST } from '../../../admin/position.ts'
 import type { Delivery } from '../../../cluster-client/consumer/fetcher.ts'
@@ -165,7 +164,7 @@ export class GroupConsumer {
 
   async #reportOtherMembers(): Promise<void> {
     const { set, opened, options } = this.topics
-    const positions = groupBy(this.#consumer.positions, ({ topic }) => topic)
+    const positions = Map.groupBy(this.#consumer.positions, ({ topic }) => topic)
     for (const { reader } of opened) {
       const { topic } = reader.options
       const count = positions.get(topic)?.length ?? 0

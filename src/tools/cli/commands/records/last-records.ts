@@ -1,7 +1,6 @@
 // Finds the newest records by reading backwards. It holds the first ones that it finds, and reads the others again.
 
 import { contentBytes } from '../../../../protocol/records/record.ts'
-import { groupBy } from '../../../../util/group-by.ts'
 import { mapInBatches } from '../../../../util/map-in-batches.ts'
 import { type RecordModel, storedModel } from '../../../admin/models.ts'
 import type { OffsetRange } from '../../../cluster-client/consumer/fetched-records.ts'
@@ -146,7 +145,7 @@ function mergeNewest(a: readonly Place[], b: readonly Place[], count: number): r
 async function recordsAt({ set }: OpenTopics, places: readonly Place[]): Promise<DecodedRecord[]> {
   const missing = places.filter(({ record }) => record === undefined)
   const read = new Map<Source, ReadonlyMap<number, DecodedRecord> | undefined>()
-  await mapInBatches([...groupBy(missing, ({ source }) => source)], async ([source, own]) => {
+  await mapInBatches([...Map.groupBy(missing, ({ source }) => source)], async ([source, own]) => {
     const offsets = own.map(({ offset }) => offset)
     read.set(source, await set.attempt(source.range.topic, () => readAgain(source, offsets)))
   })

@@ -2,7 +2,6 @@
 
 import { withTimeout } from '../../../../env/time/clock.ts'
 import { partitionName } from '../../../../protocol/topic-partition.ts'
-import { groupBy } from '../../../../util/group-by.ts'
 import { readableExcerpt } from '../../../../util/json-escapes.ts'
 import {
   type GroupStart,
@@ -74,7 +73,7 @@ export class DetailFinder {
   async #loadStarts(): Promise<GroupStarts> {
     const abort = new AbortController()
     const query = queryConsole(this.call, '/group-starts', abort.signal)
-      .then((starts) => groupBy(starts as readonly GroupStart[], partitionName))
+      .then((starts) => Map.groupBy(starts as readonly GroupStart[], partitionName))
       .catch(() => this.#starts)
     return withTimeout(this.call.clock, CONSOLE_TIMEOUT_MS, query, () => {
       abort.abort()

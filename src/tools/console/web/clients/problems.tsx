@@ -1,6 +1,5 @@
 import { useState } from 'preact/hooks'
 import { listed } from '../../../../util/format.ts'
-import { groupBy } from '../../../../util/group-by.ts'
 import type { Problem } from '../../../diagnostics/diagnosis/report/problems.ts'
 import type { ClientsOverview } from '../../clients/clients.ts'
 import { InlineMarkdown } from '../components/display.tsx'
@@ -68,7 +67,7 @@ export const Notes = ({ notes }: { notes: readonly Problem[] }) =>
         <h2>Notes</h2>
         <p>These states may be intended.</p>
       </div>
-      {[...groupBy(notes, ({ rule }) => rule)].map(([rule, same]) => (
+      {[...Map.groupBy(notes, ({ rule }) => rule)].map(([rule, same]) => (
         <details key={rule}>
           <summary>
             {same[0]!.title}: {listed(same.map(({ kind, name }) => name || kind))}

@@ -1,5 +1,4 @@
 import { useLayoutEffect, useRef, useState } from 'preact/hooks'
-import { groupBy } from '../../../../util/group-by.ts'
 import { anchorOf, type DiagramRequest, type DiagramState } from '../../diagram/model.ts'
 import { type Box, type Curve, headOf, placeLabel, routeBetween } from './curves.ts'
 import type { PartProps } from './details.tsx'
@@ -127,7 +126,7 @@ function layOut(state: DiagramState, boxes: ReadonlyMap<string | undefined, Box>
     )
   const taken = [...boxes.values()]
   // A fixed order keeps the labels in their places.
-  const pairs = [...groupBy(recent, ({ from, to }) => `${from} to ${to}`)].sort(([a], [b]) =>
+  const pairs = [...Map.groupBy(recent, ({ from, to }) => `${from} to ${to}`)].sort(([a], [b]) =>
     b.localeCompare(a),
   )
   return pairs.map(([key, candidates]) => {

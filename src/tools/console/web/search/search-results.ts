@@ -1,4 +1,3 @@
-import { groupBy } from '../../../../util/group-by.ts'
 import {
   mergeUntested,
   NO_UNTESTED,
@@ -104,7 +103,7 @@ export class SearchResults {
 /** Sorts each record by the latest timestamp up to it in its partition, which preserves the partition's order. */
 function mergeByTime(rows: readonly SearchRow[]): SearchRow[] {
   const ordered = rows.toSorted(compareLocations)
-  const partitions = groupBy(ordered, ({ topic, partition }) => `${topic}/${partition}`)
+  const partitions = Map.groupBy(ordered, ({ topic, partition }) => `${topic}/${partition}`)
   const timed = [...partitions.values()].flatMap((own) => {
     let timeMs = Number.NEGATIVE_INFINITY
     return own.map((row) => {

@@ -3,7 +3,6 @@
 
 import type { WorkBudget } from '../../../../env/time/scheduler.ts'
 import { ApiKey } from '../../../../protocol/api-keys.ts'
-import { groupBy } from '../../../../util/group-by.ts'
 import type { ConnectionHistory } from '../../history/connection-history.ts'
 import { clientName, type HistoryView } from '../evidence/history-view.ts'
 import { libraryOf } from '../evidence/libraries.ts'
@@ -25,12 +24,12 @@ export async function clientRuns(
   history: HistoryView,
   budget: WorkBudget,
 ): Promise<readonly ClientRun[]> {
-  const members = groupBy([...history.members.values()].flat(), ({ connection }) =>
+  const members = Map.groupBy([...history.members.values()].flat(), ({ connection }) =>
     clientName(connection),
   )
   const oldestFirst = history.connections.toSorted((a, b) => a.openedMs - b.openedMs)
   const all: ClientRun[] = []
-  for (const [name, connections] of groupBy(oldestFirst, clientName)) {
+  for (const [name, connections] of Map.groupBy(oldestFirst, clientName)) {
     const runs = [
       ...(await consumerRuns(connections, members.get(name) ?? [], history, budget)),
       ...(await producerRuns(connections, budget)),

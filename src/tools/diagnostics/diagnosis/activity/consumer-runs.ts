@@ -3,7 +3,6 @@
 // partition, and on one connection at a time.
 
 import type { WorkBudget } from '../../../../env/time/scheduler.ts'
-import { groupBy } from '../../../../util/group-by.ts'
 import type { ConnectionHistory } from '../../history/connection-history.ts'
 import type { MemberHistory } from '../../history/member-history.ts'
 import { NEVER } from '../../history/read-history.ts'
@@ -61,7 +60,7 @@ export async function consumerRuns(
     await budget.spend(1 + own.length)
   }
   const others: ClientRun[] = []
-  for (const [connection, own] of groupBy(matches, ({ reader }) => reader.connection)) {
+  for (const [connection, own] of Map.groupBy(matches, ({ reader }) => reader.connection)) {
     const rest = assignReaders(own)
     if (rest.length > 0) addWithoutGroup(connection, rest, others)
     await budget.spend(own.length + others.length)
@@ -83,8 +82,8 @@ function groupRuns(
       .filter(([, { join, offsets }]) => join !== undefined || offsets.size > 0)
       .map(([groupId, { join }]) => ({ connection, groupId, isJoin: join !== undefined })),
   )
-  const usesByGroup = groupBy(uses, ({ groupId }) => groupId)
-  const membersByGroup = groupBy(members, ({ groupId }) => groupId)
+  const usesByGroup = Map.groupBy(uses, ({ groupId }) => groupId)
+  const membersByGroup = Map.groupBy(members, ({ groupId }) => groupId)
   return [...new Set([...usesByGroup.keys(), ...membersByGroup.keys()])].flatMap((groupId) => {
     const own = usesByGroup.get(groupId) ?? []
     const runs = memberRuns(
@@ -237,7 +236,7 @@ const mayHaveLostReader = ({ matches }: Claim, atMs: number): boolean =>
 /** Omits the former owners of the partition in each group. */
 function latestOwners(claims: readonly Claim[], atMs: number): readonly Claim[] {
   const sinceMs = ({ firstMs, lastMs }: Claim): number => (lastMs <= atMs ? lastMs : firstMs)
-  return [...groupBy(claims, ({ run }) => run.groupId).values()].flatMap((same) => {
+  return [...Map.groupBy(claims, ({ run }) => run.groupId).values()].flatMap((same) => {
     const members = same.filter(({ run }) => run.members.length > 0)
     return members.length === 0 ? same : members.sort((a, b) => sinceMs(b) - sinceMs(a))[0]!
   })

@@ -1,7 +1,6 @@
 import { ApiKey } from '../../../../protocol/api-keys.ts'
 import { partitionName, type TopicPartition } from '../../../../protocol/topic-partition.ts'
 import { counted, formatDuration, listed } from '../../../../util/format.ts'
-import { groupBy } from '../../../../util/group-by.ts'
 import type { JoinAttempt } from '../../history/lookup-history.ts'
 import { NEVER } from '../../history/read-history.ts'
 import type { ClientRun } from './client-run.ts'
@@ -44,7 +43,7 @@ async function deliveryClauses(
   context: ActivityContext,
 ): Promise<readonly Clause[]> {
   const { run, reads, isIncomplete } = client
-  const topics = [...groupBy(reads, ({ topic }) => topic)]
+  const topics = [...Map.groupBy(reads, ({ topic }) => topic)]
     .map(([topic, own]) => ({ topic, own, count: sumOf(own, ({ received }) => received) }))
     .sort((a, b) => Math.sign(a.count) - Math.sign(b.count) || a.topic.localeCompare(b.topic))
   const isPartial = isIncomplete || run.hasUncertainReaders || reads.some(({ isSplit }) => isSplit)

@@ -1,6 +1,5 @@
 import { addressText } from '../../../../env/net/address-text.ts'
 import { formatDuration, listed, plural } from '../../../../util/format.ts'
-import { groupBy } from '../../../../util/group-by.ts'
 import { hasRegistryClient, hasRegistryFailure } from '../checks/registry.ts'
 import { type Evidence, PROBLEM_MS } from '../evidence/evidence.ts'
 import { knownLag } from '../evidence/group-lag.ts'
@@ -204,7 +203,7 @@ function topicsAfterSubscription({ clients, unreadTopics, evidence }: HintInput)
 
 /** Explains the newest group whose consumers have received nothing, because they resumed at the end. */
 function resumedAtEnd({ clients, groups, evidence }: HintInput): Hint | undefined {
-  for (const [groupId, same] of groupBy(clients, ({ run }) => run.groupId)) {
+  for (const [groupId, same] of Map.groupBy(clients, ({ run }) => run.groupId)) {
     const group = groups.get(groupId!)
     if (group === undefined || knownLag(group.partitions) > 0) continue
     const current = same.filter(({ run }, i) => i === 0 || run.isConnected)

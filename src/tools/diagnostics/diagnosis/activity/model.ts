@@ -1,7 +1,6 @@
 // The result that the command, the console and the test report present.
 
 import { counted, formatDuration, listed } from '../../../../util/format.ts'
-import { groupBy } from '../../../../util/group-by.ts'
 
 /** One run of a client, from its first connection to its last. */
 export interface ClientActivity {
@@ -59,7 +58,7 @@ export interface ActivityLine {
 export function mergeActivity(all: readonly ClientActivity[]): readonly ActivityLine[] {
   const keyOf = (each: ClientActivity): string =>
     [each.library ?? each.client, each.text, each.isConnected, each.group === null].join('\n')
-  return [...groupBy(all, keyOf).values()].map(activityLine)
+  return [...Map.groupBy(all, keyOf).values()].map(activityLine)
 }
 
 /** @param clients newest first */

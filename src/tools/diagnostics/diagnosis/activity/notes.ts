@@ -2,7 +2,6 @@
 
 import { partitionName } from '../../../../protocol/topic-partition.ts'
 import { counted, formatDuration, listed } from '../../../../util/format.ts'
-import { groupBy } from '../../../../util/group-by.ts'
 import { NEVER } from '../../history/read-history.ts'
 import { PROBLEM_MS } from '../evidence/evidence.ts'
 import { COMMAND_CLIENT_ID, clientName } from '../evidence/history-view.ts'
@@ -24,7 +23,7 @@ export async function consumerNotes(context: ActivityContext): Promise<readonly 
     ({ run, reads }) => reads.length > 0 && run.first.clientId !== COMMAND_CLIENT_ID,
   )
   const notes: SubjectFinding[] = []
-  for (const same of groupBy(
+  for (const same of Map.groupBy(
     consumers,
     ({ run }) => run.groupId ?? `\n${run.first.clientId}`,
   ).values()) {
@@ -62,7 +61,7 @@ function* startedAtEnd(
   const skipped = candidates.filter(
     (each) => (committed.get(partitionName(each)) ?? each.startOffset) >= each.startOffset,
   )
-  for (const own of groupBy(skipped, ({ topic }) => topic).values()) {
+  for (const own of Map.groupBy(skipped, ({ topic }) => topic).values()) {
     const offsets = offsetsText(own, ({ startOffset }) => startOffset)
     const text = `started at the end of ${namesOf(own)} (${offsets}), and has received no records there.`
     const note = noteAbout(client, own, 'started-at-end', text)

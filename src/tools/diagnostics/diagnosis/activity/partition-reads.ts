@@ -1,5 +1,4 @@
 import { partitionName, type TopicPartition } from '../../../../protocol/topic-partition.ts'
-import { groupBy } from '../../../../util/group-by.ts'
 import type { GroupOffset, ListedOffsets } from '../../history/lookup-history.ts'
 import { NEVER } from '../../history/read-history.ts'
 import type { HistoryView, Reader } from '../evidence/history-view.ts'
@@ -38,7 +37,7 @@ export function partitionReads(
   history: HistoryView,
   states: ReadonlyMap<string, PartitionState>,
 ): readonly PartitionRead[] {
-  const listed = groupBy(
+  const listed = Map.groupBy(
     [...run.connections, ...run.possibleConnections].flatMap(({ lookups }) => [...lookups.listed]),
     ([name]) => name,
   )
@@ -46,7 +45,7 @@ export function partitionReads(
   const keyOf = ({ read }: Reader): string =>
     history.isFormerId(read.topic) ? partitionName(read) : history.nameOf(read)
   const former = run.readers.filter(({ read }) => history.isFormerId(read.topic))
-  return [...groupBy(run.readers, keyOf)].map(([name, readers]) => {
+  return [...Map.groupBy(run.readers, keyOf)].map(([name, readers]) => {
     const first = readers.find(({ read }) => read.startOffset !== NEVER) ?? readers[0]!
     const last = readers.at(-1)!
     const now = states.get(name)

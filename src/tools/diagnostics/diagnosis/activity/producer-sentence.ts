@@ -1,6 +1,5 @@
 import { ApiKey } from '../../../../protocol/api-keys.ts'
 import { counted, listed } from '../../../../util/format.ts'
-import { groupBy } from '../../../../util/group-by.ts'
 import type { WriteHistory } from '../../history/connection-history.ts'
 import { NEVER } from '../../history/read-history.ts'
 import { isOpen } from '../evidence/history-view.ts'
@@ -21,7 +20,7 @@ export function writesOf(
   const all = [...connections].flatMap(({ writes }) =>
     [...writes].map(([topic, write]) => ({ ...write, topic: evidence.history.topicName(topic) })),
   )
-  return groupBy(all, ({ topic }) => topic)
+  return Map.groupBy(all, ({ topic }) => topic)
 }
 
 export const recordsIn = (writes: readonly WriteHistory[]): number =>

@@ -2,7 +2,6 @@
 
 import { partitionName, type TopicPartition } from '../../../../protocol/topic-partition.ts'
 import { counted, formatDuration, listed, plural } from '../../../../util/format.ts'
-import { groupBy } from '../../../../util/group-by.ts'
 import type { OffsetRange } from '../../../cluster-client/consumer/fetched-records.ts'
 import { NEVER } from '../../history/read-history.ts'
 import { diagnoseIdleConsumer } from '../checks/idle-consumer.ts'
@@ -115,7 +114,7 @@ function outOfRangeClause(reads: Reads): Clause {
 async function startClauses(all: Reads, context: ActivityContext): Promise<readonly string[]> {
   // In an empty partition, the beginning is also the end.
   const relevant = all.filter(({ seen }) => seen!.highWatermark > 0)
-  const kinds = groupBy(relevant, ({ startKind }) => startKind)
+  const kinds = Map.groupBy(relevant, ({ startKind }) => startKind)
   const clauses: string[] = []
   for (const [kind, reads] of kinds) {
     const where = kinds.size > 1 ? `in ${namesOf(reads)}, ` : ''

@@ -1,6 +1,5 @@
 import { partitionName } from '../../../../protocol/topic-partition.ts'
 import { formatDuration, listText } from '../../../../util/format.ts'
-import { groupBy } from '../../../../util/group-by.ts'
 import { type Evidence, recordAt } from '../evidence/evidence.ts'
 import { isOpen, type Reader } from '../evidence/history-view.ts'
 import {
@@ -21,7 +20,7 @@ export async function* blockingTransactions(evidence: Evidence): AsyncIterable<S
   const partitions = [...evidence.topics.values()].flat()
   if (partitions.every((each) => each.lastStableOffset >= each.highWatermark)) return
   const overview = await transactionsOverview(evidence.brokers)
-  for (const held of groupBy(overview.heldBack, ({ by }) => `${by?.producerId}`).values()) {
+  for (const held of Map.groupBy(overview.heldBack, ({ by }) => `${by?.producerId}`).values()) {
     const first = held[0]!
     const { by } = first
     const state = by && describeState(by, held, overview, evidence)

@@ -1,6 +1,5 @@
 import { partitionName } from '../../../../protocol/topic-partition.ts'
 import { listText } from '../../../../util/format.ts'
-import { groupBy } from '../../../../util/group-by.ts'
 import type { Evidence } from '../evidence/evidence.ts'
 import { clientName, isOpen } from '../evidence/history-view.ts'
 import { isMisspelling } from '../evidence/spelling.ts'
@@ -72,7 +71,7 @@ export function* misspelledTopics({ topics, groups, history }: Evidence): Iterab
 
 export function* manyConnections({ history }: Evidence): Iterable<SubjectFinding> {
   const open = history.connections.filter(isOpen)
-  for (const same of groupBy(open, (each) => `${each.broker} ${clientName(each)}`).values()) {
+  for (const same of Map.groupBy(open, (each) => `${each.broker} ${clientName(each)}`).values()) {
     if (same.length < MANY_CONNECTIONS) continue
     const name = clientName(same[0]!)
     const text = `Client ${name} has ${same.length} open connections to broker ${same[0]!.broker}.`

@@ -1,7 +1,6 @@
 import { addressText } from '../../../../env/net/address-text.ts'
 import { ApiKey } from '../../../../protocol/api-keys.ts'
 import { listed } from '../../../../util/format.ts'
-import { groupBy } from '../../../../util/group-by.ts'
 import type { ConnectionHistory } from '../../history/connection-history.ts'
 import { ago, type Evidence, PROBLEM_MS } from '../evidence/evidence.ts'
 import { COMMAND_CLIENT_ID, clientName } from '../evidence/history-view.ts'
@@ -18,7 +17,7 @@ export function* controllerClients(evidence: Evidence): Iterable<SubjectFinding>
     history.failures.some(
       ({ connection, refusal }) => connection === each && refusal === 'unsupported-version',
     )
-  for (const [name, own] of groupBy(history.connections, clientName)) {
+  for (const [name, own] of Map.groupBy(history.connections, clientName)) {
     const attempts = own.filter((each) => each.controllerPort !== undefined && hasRequested(each))
     const last = attempts.toSorted((a, b) => a.openedMs - b.openedMs).at(-1)
     if (last === undefined || nowMs - (last.closedMs ?? nowMs) > PROBLEM_MS) continue

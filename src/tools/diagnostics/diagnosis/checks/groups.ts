@@ -1,6 +1,5 @@
 import { partitionName } from '../../../../protocol/topic-partition.ts'
 import { counted, formatDuration, listText } from '../../../../util/format.ts'
-import { groupBy } from '../../../../util/group-by.ts'
 import type { MemberHistory } from '../../history/member-history.ts'
 import { ago, type Evidence, PROBLEM_MS } from '../evidence/evidence.ts'
 import type { GroupDetail } from '../evidence/group-detail.ts'
@@ -99,7 +98,7 @@ export function* repeatedJoins({ groups, history, nowMs }: Evidence): Iterable<S
       .map(({ openedMs }) => openedMs)
     const sinceMs = Math.max(nowMs - REJOIN_WINDOW_MS, ...resetTimes)
     const recent = (history.members.get(groupId) ?? []).filter(({ joinedMs }) => joinedMs > sinceMs)
-    for (const [clientId, joins] of groupBy(recent, ({ connection }) => connection.clientId)) {
+    for (const [clientId, joins] of Map.groupBy(recent, ({ connection }) => connection.clientId)) {
       if (joins.length <= MAX_JOINS_PER_INSTANCE * countInstances(joins)) continue
       const firstMs = Math.min(...joins.map(({ joinedMs }) => joinedMs))
       const text = `${clientId} has joined the group ${joins.length} times within ${formatDuration(nowMs - firstMs)}.`
@@ -134,7 +133,7 @@ export function* unownedPartitions(evidence: Evidence): Iterable<SubjectFinding>
       if (each.owner !== null) return subscribers.every(({ memberId }) => memberId !== each.owner)
       return isSettled(group, evidence) || isOmitted(each.topic, group)
     })
-    for (const own of groupBy(unowned, ({ topic }) => topic).values())
+    for (const own of Map.groupBy(unowned, ({ topic }) => topic).values())
       yield explainUnowned(own, group, evidence)
   }
 }

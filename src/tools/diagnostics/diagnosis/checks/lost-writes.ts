@@ -5,7 +5,6 @@ import { ApiKey } from '../../../../protocol/api-keys.ts'
 import { ErrorCode, errorName } from '../../../../protocol/errors.ts'
 import type { TopicPartition } from '../../../../protocol/topic-partition.ts'
 import { counted, listed } from '../../../../util/format.ts'
-import { groupBy } from '../../../../util/group-by.ts'
 import type { ConnectionHistory } from '../../history/connection-history.ts'
 import { SERIES_GAP_MS } from '../../history/failures.ts'
 import { NEVER } from '../../history/read-history.ts'
@@ -30,7 +29,7 @@ function amountsText<T extends TopicPartition>(
   { history }: Evidence,
 ): string {
   const sorted = writes.toSorted((a, b) => a.partition - b.partition)
-  const amounts = [...groupBy(sorted, (each) => history.nameOf(each))].map(([place, own]) => {
+  const amounts = [...Map.groupBy(sorted, (each) => history.nameOf(each))].map(([place, own]) => {
     const count = own.reduce((sum, each) => sum + countOf(each), 0)
     return `${counted(count, 'record')} for \`${place}\``
   })
@@ -52,7 +51,10 @@ function aboutTopic(
 export async function* discardedWrites(evidence: Evidence): AsyncIterable<SubjectFinding> {
   const { history, nowMs } = evidence
   const recent = (await history.discardedWrites()).filter(({ atMs }) => nowMs - atMs < PROBLEM_MS)
-  const byWriter = groupBy(recent, ({ topic, connection }) => `${topic} ${clientName(connection)}`)
+  const byWriter = Map.groupBy(
+    recent,
+    ({ topic, connection }) => `${topic} ${clientName(connection)}`,
+  )
   for (const writes of byWriter.values()) {
     const { topic, connection, atMs } = writes[0]!
     const amounts = amountsText(writes, ({ records }) => records, evidence)
@@ -73,11 +75,11 @@ export async function* unrepeatedWrites(evidence: Evidence): AsyncIterable<Subje
       (write.transactionalId ? isCommitted(write, evidence) : hasStoppedRetrying(write, evidence)),
   )
   const recent = new RecentRecords(brokers)
-  for (const [topic, writes] of groupBy(candidates, (each) => history.topicName(each.topic))) {
+  for (const [topic, writes] of Map.groupBy(candidates, (each) => history.topicName(each.topic))) {
     const oldest = Math.min(...writes.map(({ timestamp }) => timestamp))
     const stored = await recent.since(oldest, topics.get(topic) ?? [])
     if (stored === undefined) continue
-    for (const own of groupBy(writes, ({ connection }) => clientName(connection)).values()) {
+    for (const own of Map.groupBy(writes, ({ connection }) => clientName(connection)).values()) {
       const missing = missingRecords(own, stored)
       if (missing.length === 0) continue
       const text = describeUnrepeated(missing, evidence)

@@ -3,7 +3,6 @@ import { KafkaError } from '../../../../protocol/errors.ts'
 import { batchesOf, isControl, recordsOf } from '../../../../protocol/records/index.ts'
 import { crc32 } from '../../../../protocol/records/legacy/message.ts'
 import { listed } from '../../../../util/format.ts'
-import { groupBy } from '../../../../util/group-by.ts'
 import { fetchPartition } from '../../../cluster-client/consumer/fetch.ts'
 import { partitionForKey } from '../../../cluster-client/partitioner.ts'
 import type { ConnectionHistory } from '../../history/connection-history.ts'
@@ -57,7 +56,7 @@ export async function splitKeys(evidence: Evidence): Promise<readonly SubjectFin
   )
   const found: SubjectFinding[] = []
   let remaining = MAX_PARTITIONS
-  for (const [topic, writers] of groupBy(writes, (each) => each.topic)) {
+  for (const [topic, writers] of Map.groupBy(writes, (each) => each.topic)) {
     const partitions = topics.get(topic) ?? []
     if (writers.length < 2 || partitions.length < 2 || partitions.length > remaining) continue
     remaining -= partitions.length

@@ -2,7 +2,6 @@
 
 import { ApiKey } from '../../../../protocol/api-keys.ts'
 import { formatDuration } from '../../../../util/format.ts'
-import { groupBy } from '../../../../util/group-by.ts'
 import { transactionListing } from '../../../admin/inspect/transactions.ts'
 import type { ConnectionHistory } from '../../history/connection-history.ts'
 import { ago, type Evidence, PROBLEM_MS } from '../evidence/evidence.ts'
@@ -15,7 +14,10 @@ const YEAR_MS = 365 * 24 * 3_600_000
 export async function* timedOutTransactions(evidence: Evidence): AsyncIterable<SubjectFinding> {
   const { history, brokers, nowMs, wallMs } = evidence
   const unfinished = new Map<string, number>()
-  for (const [id, connections] of groupBy(history.connections, (each) => each.transactionalId)) {
+  for (const [id, connections] of Map.groupBy(
+    history.connections,
+    (each) => each.transactionalId,
+  )) {
     if (!id) continue
     const lastMs = (apiKey: number): number =>
       Math.max(...connections.map(({ succeededMs }) => succeededMs[apiKey] ?? 0))

@@ -2,7 +2,6 @@
 
 import { partitionName } from '../../../../protocol/topic-partition.ts'
 import { counted, formatDuration, listText } from '../../../../util/format.ts'
-import { groupBy } from '../../../../util/group-by.ts'
 import { type ConsumedPartition, type Evidence, PROBLEM_MS } from '../evidence/evidence.ts'
 import { isOpen, type Reader } from '../evidence/history-view.ts'
 import { about, finding, groupSubject, type SubjectFinding } from '../rules/finding.ts'
@@ -22,7 +21,7 @@ export function currentReaders(place: ConsumedPartition, { history }: Evidence):
 /** Notes members that have stopped fetching, or that fetch without committing. */
 export function* idleMembers(evidence: Evidence): Iterable<SubjectFinding> {
   const { consumed, nowMs } = evidence
-  for (const [member, places] of groupBy(consumed, ({ owners }) => owners.at(-1)!)) {
+  for (const [member, places] of Map.groupBy(consumed, ({ owners }) => owners.at(-1)!)) {
     const { groupId, memberId, connection, progressMs, joinedMs } = member
     const placesWhere = (
       test: (reader: Reader, place: ConsumedPartition) => boolean,

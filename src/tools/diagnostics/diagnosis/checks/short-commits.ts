@@ -1,6 +1,5 @@
 import { partitionName } from '../../../../protocol/topic-partition.ts'
 import { formatDuration, listText } from '../../../../util/format.ts'
-import { groupBy } from '../../../../util/group-by.ts'
 import type { MemberHistory } from '../../history/member-history.ts'
 import {
   type ConsumedPartition,
@@ -17,7 +16,7 @@ export function* shortCommits(evidence: Evidence): Iterable<SubjectFinding> {
   const committed = evidence.consumed.filter(
     (each) => each.committed !== null && each.highWatermark > 0,
   )
-  for (const [member, places] of groupBy(committed, ({ owners }) => owners.at(-1)!)) {
+  for (const [member, places] of Map.groupBy(committed, ({ owners }) => owners.at(-1)!)) {
     if (evidence.nowMs - endOf(member) > PROBLEM_MS || places.some(({ lag }) => lag !== 1)) continue
     const detail = describeIdleTime(member, places, evidence) ?? describeRestarts(places, evidence)
     if (detail === undefined) continue

@@ -2,7 +2,6 @@ import { WorkBudget, yieldToEventLoop } from '../../../../env/time/scheduler.ts'
 import type { MetadataResponse } from '../../../../protocol/schema/metadata.ts'
 import type { TopicPartition } from '../../../../protocol/topic-partition.ts'
 import { formatDuration } from '../../../../util/format.ts'
-import { groupBy } from '../../../../util/group-by.ts'
 import { ROWS_PER_SLICE } from '../../../admin/inspect/group-rows.ts'
 import { groupListing } from '../../../admin/inspect/groups.ts'
 import { PartitionMap } from '../../../admin/inspect/offsets.ts'
@@ -170,7 +169,7 @@ export function assignedPartitions(
   const assigned = members.flatMap((member) =>
     member.assignment.map((place) => ({ member, place })),
   )
-  return [...groupBy(assigned, ({ place }) => history.nameOf(place)).values()].map((same) => {
+  return [...Map.groupBy(assigned, ({ place }) => history.nameOf(place)).values()].map((same) => {
     const { topic, partition } = same[0]!.place
     return { topic: history.topicName(topic), partition, owners: same.map(({ member }) => member) }
   })

@@ -6,7 +6,6 @@ import {
   partitionName,
   type TopicPartition,
 } from '../../../../protocol/topic-partition.ts'
-import { groupBy } from '../../../../util/group-by.ts'
 import { type GroupRow, groupRows, ROWS_PER_SLICE } from '../../../admin/inspect/group-rows.ts'
 import {
   type PartitionMap,
@@ -103,7 +102,7 @@ export async function groupsWithOffsets(
   }
   const all = await placesOf(brokers, new Set(groups.flatMap(({ topics }) => topics)), metadata)
   const offsets = await partitionOffsets(brokers, partitionIndexes(all))
-  const byTopic = groupBy(
+  const byTopic = Map.groupBy(
     all.map((each) => withOffsets(each, offsets)),
     ({ topic }) => topic,
   )

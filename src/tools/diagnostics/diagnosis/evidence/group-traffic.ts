@@ -1,5 +1,4 @@
 import { partitionName } from '../../../../protocol/topic-partition.ts'
-import { groupBy } from '../../../../util/group-by.ts'
 import type { CaptureWindow, Exchange } from '../../../capture/exchange.ts'
 import { FetchSessions } from '../../../capture/explain/story/fetch-sessions.ts'
 import {
@@ -54,7 +53,7 @@ export class GroupTraffic {
     const topics = new Map(
       groups.flatMap(({ partitions }) => partitions.map((each) => [each.topicId, each.topic])),
     )
-    this.readers = [...groupBy(exchanges, ({ connection }) => connection.id).values()].flatMap(
+    this.readers = [...Map.groupBy(exchanges, ({ connection }) => connection.id).values()].flatMap(
       (each) => readerOf(each, (id) => topics.get(id) ?? id) ?? [],
     )
   }

@@ -1,6 +1,5 @@
 import { isInternalTopic } from '../../../../broker/internal-topic.ts'
 import { partitionName, type TopicPartition } from '../../../../protocol/topic-partition.ts'
-import { groupBy } from '../../../../util/group-by.ts'
 import { isBrokerClientId } from '../../../capture/inter-broker.ts'
 import { mayBelongTo } from '../../attribution.ts'
 import { COMMAND_CLIENT_ID } from '../../history/access-history.ts'
@@ -65,13 +64,13 @@ export class HistoryView {
       .flatMap(({ members }) => members.all)
       .filter((member) => endOf(member) >= sinceMs)
       .sort((a, b) => a.assignedMs - b.assignedMs)
-    this.members = groupBy(members, ({ groupId }) => groupId)
+    this.members = Map.groupBy(members, ({ groupId }) => groupId)
     const readers = this.connections.flatMap((connection) =>
       connection.reads
         .filter(({ topic }) => !isFormerId(topic))
         .map((read) => ({ connection, read })),
     )
-    this.#readers = groupBy(readers, ({ read }) => this.nameOf(read))
+    this.#readers = Map.groupBy(readers, ({ read }) => this.nameOf(read))
   }
 
   /** Newest first. */

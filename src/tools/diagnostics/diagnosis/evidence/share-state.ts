@@ -1,6 +1,5 @@
 import { type OffsetRange, RecordState } from '../../../../broker/share/run-list.ts'
 import type { TopicPartition } from '../../../../protocol/topic-partition.ts'
-import { groupBy } from '../../../../util/group-by.ts'
 import type { GroupDescription } from '../../../admin/views.ts'
 import type { ShareDeliveries, SharedPartition } from '../../inspect/share-deliveries.ts'
 
@@ -56,7 +55,7 @@ export async function shareStateOf(
     const isAtEnd = progress.startOffset === highWatermark && highWatermark > logStartOffset
     if (isAtEnd && past.length === 0 && !hasEvicted) passedOver.push({ topic, partition })
   }
-  const byMember = groupBy(acquired, ({ memberId }) => memberId)
+  const byMember = Map.groupBy(acquired, ({ memberId }) => memberId)
   const holdings = [...byMember.values()].map((runs) => runs.reduce(combine))
   return { holdings, available, givenUp, hasEvicted, maxDeliveries, passedOver }
 }

@@ -1,6 +1,5 @@
 // A member of a streams group (KIP-1071) is assigned tasks. Its requests for offsets show their partitions.
 
-import { groupBy } from '../../../../util/group-by.ts'
 import type { ConnectionHistory } from '../../history/connection-history.ts'
 import type { MemberHistory } from '../../history/member-history.ts'
 import { NEVER } from '../../history/read-history.ts'
@@ -31,7 +30,7 @@ export function streamsMembers({
       [...connection.lookups.groups.keys()].flatMap((id) => memberOn(connection, id) ?? []),
     )
     .sort((a, b) => a.joinedMs - b.joinedMs)
-  return groupBy(members, ({ groupId }) => groupId)
+  return Map.groupBy(members, ({ groupId }) => groupId)
 }
 
 /** The member's id, timeouts and commits are not recorded. */

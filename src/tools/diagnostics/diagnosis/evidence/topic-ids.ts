@@ -1,7 +1,6 @@
 // Relates the ids of deleted topics to their names.
 
 import type { MetadataResponse } from '../../../../protocol/schema/metadata.ts'
-import { groupBy } from '../../../../util/group-by.ts'
 import type { ClientHistory } from '../../history/client-history.ts'
 import type { ConnectionHistory } from '../../history/connection-history.ts'
 
@@ -21,7 +20,10 @@ export function formerTopicNames(histories: readonly ClientHistory[], current: N
   const unknown = histories
     .flatMap(({ failures }) => failures.all)
     .filter(({ error, topic = '' }) => error === 'UNKNOWN_TOPIC_ID' && !deleted.has(topic))
-  for (const [clientId, failures] of groupBy(unknown, ({ connection }) => connection.clientId)) {
+  for (const [clientId, failures] of Map.groupBy(
+    unknown,
+    ({ connection }) => connection.clientId,
+  )) {
     const own = connections.filter((each) => each.clientId === clientId)
     const requested = requestedTopics(own)
     const names = requested.length > 1 ? unusedTopics(own, current) : requested

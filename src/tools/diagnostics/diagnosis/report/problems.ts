@@ -1,4 +1,3 @@
-import { groupBy } from '../../../../util/group-by.ts'
 import type { Evidence } from '../evidence/evidence.ts'
 import { bySeverity, type Finding, type Subject, type SubjectFinding } from '../rules/finding.ts'
 import { factsOf, targetOptionsOf } from '../rules/remedies/facts.ts'
@@ -36,7 +35,7 @@ export function listProblems(
   findings: readonly SubjectFinding[],
   evidence?: Evidence,
 ): readonly Problem[] {
-  const all = [...groupBy(findings, idOf)].map(([id, same]) =>
+  const all = [...Map.groupBy(findings, idOf)].map(([id, same]) =>
     problemOf(id, same.some(isProblem) ? same.filter(isProblem) : same, evidence),
   )
   const causes = all.filter((each) => 'absorbs' in RULES[each.rule] && !isPossiblyFixed(each))

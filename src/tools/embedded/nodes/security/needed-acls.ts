@@ -4,7 +4,6 @@ import { ANONYMOUS } from '../../../../network/handler.ts'
 import { aclName } from '../../../../security/acl/acl-codes.ts'
 import { AclOperation } from '../../../../security/authorizer.ts'
 import { listed } from '../../../../util/format.ts'
-import { groupBy } from '../../../../util/group-by.ts'
 import { aclEntries } from '../../../diagnostics/acls/acl-text.ts'
 import { type LeastAcl, leastAcls } from '../../../diagnostics/acls/least-acls.ts'
 import {
@@ -27,7 +26,7 @@ export function neededAcls(
   checkQuery(query)
   const all = [...new Set(histories)].flatMap((each) => [...each])
   const used = select(all, query)
-  const byPrincipal = groupBy(used, ({ principal }) => principalOf(query.as ?? principal))
+  const byPrincipal = Map.groupBy(used, ({ principal }) => principalOf(query.as ?? principal))
   const own = [...byPrincipal.keys()].sort().map((principal) => {
     return { principal, acls: leastAcls(byPrincipal.get(principal)!) }
   })

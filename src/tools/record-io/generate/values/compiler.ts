@@ -1,6 +1,5 @@
 /** Compiles a shape into functions that generate its values. */
 
-import { groupBy } from '../../../../util/group-by.ts'
 import type { Json } from '../../../../util/json.ts'
 import { NamedBranch } from '../../../schema-registry/decoding/typed-json.ts'
 import { canonical } from '../../../schema-registry/json/types.ts'
@@ -181,7 +180,7 @@ class ShapeCompiler {
 
   #object(shape: ObjectShape, typeName: string): ValueGenerator {
     const possible = shape.fields.filter((field) => this.sizes.isPossible(field.shape))
-    const groups = groupBy(possible, (field): Field | string => field.oneof ?? field)
+    const groups = Map.groupBy(possible, (field): Field | string => field.oneof ?? field)
     const members = [...groups.values()].map((fields) =>
       fields.map(({ name, shape, presence, doc }) => {
         const generate = this.compile(shape, { name, meaning: meaningOf(typeName, name, doc) })

@@ -10,19 +10,18 @@ import {
   producerId,
   recordsOf,
 } from '../../../../../protocol/records/index.ts'
-import { groupBy } from '../../../../../util/group-by.ts'
 import type { Delivery, Write } from '../../evidence/journal-events.ts'
 import type { ClientWarning } from './client-warning.ts'
 import { type Events, endOf, evidenceOf, isAppended } from './evidence.ts'
 
 /** Finds a consumer that received records of an aborted transaction. */
 export function* abortedReads(events: Events): Iterable<ClientWarning> {
-  for (const own of groupBy(events, ({ place }) => place).values()) {
+  for (const own of Map.groupBy(events, ({ place }) => place).values()) {
     const aborted = own.filter(isAppended).filter(({ end }) => end?.request.committed === false)
     const deliveries = own
       .filter((each) => each.type === 'delivery')
       .filter(({ isReadCommitted, topic }) => !isReadCommitted && !topic.startsWith('__'))
-    for (const received of groupBy(deliveries, ({ client }) => client).values()) {
+    for (const received of Map.groupBy(deliveries, ({ client }) => client).values()) {
       const evidence = abortedIn(received, aborted)
       if (evidence.length === 0) continue
       const { client, topic, place } = received[0]!

@@ -1,5 +1,4 @@
 import { partitionName } from '../../../../../protocol/topic-partition.ts'
-import { groupBy } from '../../../../../util/group-by.ts'
 import { assignedPartitions, type Evidence } from '../../evidence/evidence.ts'
 import { HistoryView } from '../../evidence/history-view.ts'
 import type { TopicNameLookup } from '../../evidence/journal-events.ts'
@@ -20,7 +19,7 @@ export async function loopWarnings(
   const deliveries = events
     .filter((each) => each.type === 'delivery')
     .filter(({ entry }) => entry.faults.length === 0)
-  const byOffset = groupBy(deliveries, ({ place, fetchOffset, entry }) =>
+  const byOffset = Map.groupBy(deliveries, ({ place, fetchOffset, entry }) =>
     keyOf(place, fetchOffset, entry.clientId ?? ''),
   )
   const hasRepeats = byOffset.size < deliveries.length

@@ -1,4 +1,3 @@
-import { groupBy } from '../../../../../util/group-by.ts'
 import { sendersOf } from '../../../journal.ts'
 import type { JournalEntry } from '../../../journal-entry.ts'
 import type { Commit, Delivery, JournalEvent, Write } from '../../evidence/journal-events.ts'
@@ -8,7 +7,7 @@ import { contentOf, type Events, endOf, evidenceOf, isAppended } from './evidenc
 /** Finds an OffsetCommit that commits the progress of a transaction before that transaction ends. */
 export function* commitsDuringTransactions(events: Events): Iterable<ClientWarning> {
   const all = events.filter((each) => each.type === 'commit')
-  for (const commits of groupBy(all, ({ place, groupId }) => `${place} ${groupId}`).values()) {
+  for (const commits of Map.groupBy(all, ({ place, groupId }) => `${place} ${groupId}`).values()) {
     for (const [i, commit] of commits.entries()) {
       const { groupId, topic, place, offset, entry } = commit
       const pending = commits[i - 1]
@@ -28,7 +27,7 @@ export function* commitsDuringTransactions(events: Events): Iterable<ClientWarni
 /** Finds results that two committed transactions wrote, because their input was delivered again. */
 export function* repeatedResults(events: Events): Iterable<ClientWarning> {
   const commits = events.filter((each) => each.type === 'commit')
-  const commitsByEnd = groupBy(commits, ({ end }) => end?.number)
+  const commitsByEnd = Map.groupBy(commits, ({ end }) => end?.number)
   const progress = new ConsumerProgress()
   const results = new Map<string, Write>()
   for (const event of events) {

@@ -1,6 +1,5 @@
 // The remedies for consumers that differ between libraries by more than the name of a setting.
 
-import { groupBy } from '../../../../../util/group-by.ts'
 import type { Library } from '../../evidence/libraries.ts'
 import type { Remedy, RemedyContext } from './remedy.ts'
 
@@ -90,7 +89,7 @@ export function readFromStart(context: RemedyContext): string | undefined {
     const all = reset(topics.flatMap((topic) => ['--topic', topic]))
     return `To move this group to the first record, stop its consumers and run ${all}. It then also receives processed records again.`
   }
-  const commands = [...groupBy(unreadPartitions, ({ topic }) => topic)].map(([topic, own]) => {
+  const commands = [...Map.groupBy(unreadPartitions, ({ topic }) => topic)].map(([topic, own]) => {
     const partitions = [...new Set(own.map(({ partition }) => partition))].sort((a, b) => a - b)
     return reset(['--topic', topic, '--partition', partitions.join()])
   })
