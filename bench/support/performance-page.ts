@@ -78,7 +78,7 @@ function formatConditions(conditions: ReadonlyMap<string, string>): string {
   const runs = new Map<string, string[]>()
   for (const name of PAGE_BENCHMARKS) {
     const text = conditions.get(name)
-    if (text !== undefined) runs.set(text, [...(runs.get(text) ?? []), `\`${name}\``])
+    if (text !== undefined) runs.getOrInsert(text, []).push(`\`${name}\``)
   }
   return [...runs].map(([text, names]) => `> - ${names.join(', ')}: ${text}`).join('\n')
 }

@@ -50,7 +50,7 @@ export class Report {
     for (const [name, figure] of Object.entries(figures)) {
       checkFigure(`${broker}: ${name}`, figure)
     }
-    this.#rounds.set(broker, [...(this.#rounds.get(broker) ?? []), figures])
+    this.#rounds.getOrInsert(broker, []).push(figures)
     const text = Object.entries(figures).map(([key, value]) => `${key} ${rounded(value)}`)
     console.log(`${broker}: ${text.join('; ')}`)
   }

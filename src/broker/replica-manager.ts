@@ -280,9 +280,7 @@ export class ReplicaManager implements MetadataPublisher {
       isDraining: this.#isDraining,
       onProgress: this.#onProgress,
     })
-    const siblings = this.#partitions.get(topic)
-    if (siblings === undefined) this.#partitions.set(topic, new Map([[partition, opened]]))
-    else siblings.set(partition, opened)
+    this.#partitions.getOrInsertComputed(topic, () => new Map()).set(partition, opened)
     this.#replication.fetchers?.update(opened)
     return opened
   }

@@ -74,13 +74,13 @@ export class AclIndex {
 
   add(acl: Acl): void {
     const { resourceType, resourceName, patternType, principal } = acl
-    const ofType = entryOf(this.#types, resourceType, () => new ResourceAcls())
+    const ofType = this.#types.getOrInsertComputed(resourceType, () => new ResourceAcls())
     const patterns = ofType.patterns(acl)
     if (patternType === PatternType.PREFIXED && !patterns.has(resourceName))
       ofType.countPrefix(resourceName, 1)
-    const byPrincipal = entryOf(patterns, resourceName, () => new Map<string, Acl[]>())
-    entryOf(byPrincipal, principal, (): Acl[] => []).push(acl)
-    entryOf(this.#principals, principal, () => new Set<Acl>()).add(acl)
+    const byPrincipal = patterns.getOrInsertComputed(resourceName, () => new Map())
+    byPrincipal.getOrInsert(principal, []).push(acl)
+    this.#principals.getOrInsertComputed(principal, () => new Set()).add(acl)
   }
 
   /** @param acl the same object that was passed to `add` */
@@ -100,12 +100,4 @@ export class AclIndex {
     ofPrincipal.delete(acl)
     if (ofPrincipal.size === 0) this.#principals.delete(principal)
   }
-}
-
-function entryOf<K, V>(map: Map<K, V>, key: K, make: () => V): V {
-  const known = map.get(key)
-  if (known !== undefined) return known
-  const made = make()
-  map.set(key, made)
-  return made
 }

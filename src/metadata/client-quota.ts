@@ -48,9 +48,8 @@ export function clientQuotas({ clientQuotas }: SecurityImage): Map<string, Entit
   for (const { entity: data, key, value } of clientQuotas.values()) {
     const entity = quotaEntity(data)
     const name = entityKey(entity)
-    const known = entities.get(name)
-    if (known === undefined) entities.set(name, { entity, quotas: new Map([[key, value]]) })
-    else known.quotas.set(key, value)
+    const { quotas } = entities.getOrInsertComputed(name, () => ({ entity, quotas: new Map() }))
+    quotas.set(key, value)
   }
   return entities
 }

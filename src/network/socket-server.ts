@@ -291,8 +291,10 @@ export class SocketServer implements ConnectionOwner {
     const connection = new Connection(peer, socket, this, sasl)
     this.#connections.add(connection)
     if (tls !== undefined) {
-      const handshakes = this.#handshakes.get(listener) ?? new Handshakes(this.#options.clock)
-      this.#handshakes.set(listener, handshakes)
+      const handshakes = this.#handshakes.getOrInsertComputed(
+        listener,
+        () => new Handshakes(this.#options.clock),
+      )
       handshakes.add(connection)
     }
     this.#watchIdle()

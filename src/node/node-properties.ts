@@ -75,7 +75,7 @@ export function nodeProperties(
   const nodeId = given.get('node.id') ?? given.get('broker.id') ?? storedId
   if (nodeId !== undefined) defaults.set('node.id', nodeId)
   addListeners(properties, defaults, options)
-  for (const [name, value] of defaults) if (!properties.has(name)) properties.set(name, value)
+  for (const [name, value] of defaults) properties.getOrInsert(name, value)
   return properties
 }
 

@@ -59,8 +59,7 @@ export function tokenLookup({ secretKey, image, clock, random }: TokenLookupOpti
   /** Derived on first use and released with the token. */
   const credentials = new WeakMap<DelegationToken, Map<ScramMechanismName, ScramCredential>>()
   const credentialOf = (token: DelegationToken, mechanism: ScramMechanismName): ScramCredential => {
-    const cache = credentials.get(token) ?? new Map<ScramMechanismName, ScramCredential>()
-    credentials.set(token, cache)
+    const cache = credentials.getOrInsertComputed(token, () => new Map())
     let credential = cache.get(mechanism)
     if (credential === undefined) {
       const password = tokenHmac(secretKey, token.tokenId).toString('base64')

@@ -78,8 +78,7 @@ function buildResponse(
   for (const { path, topics } of dirs) {
     for (const { name, partitions } of topics) {
       if (partitions.length === 0) continue
-      const paths = requested.get(name) ?? new Map<number, string>()
-      requested.set(name, paths)
+      const paths = requested.getOrInsertComputed(name, () => new Map())
       for (const partition of partitions) paths.set(partition, path)
     }
   }

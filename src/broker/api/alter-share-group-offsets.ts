@@ -57,8 +57,7 @@ export const alterShareGroupOffsets = (services: ShareGroupServices): Handler =>
 function mergeByName(topics: Topics): Topics {
   const byName = new Map<string, Topics[number]>()
   for (const { topicName, partitions } of topics) {
-    const topic = byName.get(topicName) ?? { topicName, partitions: [] }
-    byName.set(topicName, topic)
+    const topic = byName.getOrInsertComputed(topicName, () => ({ topicName, partitions: [] }))
     for (const partition of partitions) topic.partitions.push(partition)
   }
   return [...byName.values()]

@@ -26,9 +26,13 @@ export const describeAcls = (services: DescribeAclsServices): Handler =>
         for (const acl of findAcls(services.metadata.security, filter)) {
           const { id: _, resourceType, resourceName, patternType, ...entry } = acl
           const key = `${resourceType} ${patternType} ${resourceName}`
-          const resource = resources.get(key)
-          if (resource) resource.acls.push(entry)
-          else resources.set(key, { resourceType, resourceName, patternType, acls: [entry] })
+          const resource = resources.getOrInsert(key, {
+            resourceType,
+            resourceName,
+            patternType,
+            acls: [],
+          })
+          resource.acls.push(entry)
         }
         return { errorCode: ErrorCode.NONE, errorMessage: '', resources: [...resources.values()] }
       }),

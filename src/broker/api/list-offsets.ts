@@ -156,8 +156,7 @@ class ListOffsets {
 function countOccurrences({ topics }: ListOffsetsRequest): Occurrences {
   const byTopic = new Map<string, Map<number, number>>()
   for (const { name, partitions } of topics) {
-    const times = byTopic.get(name) ?? new Map<number, number>()
-    byTopic.set(name, times)
+    const times = byTopic.getOrInsertComputed(name, () => new Map())
     for (const { partitionIndex } of partitions) {
       times.set(partitionIndex, (times.get(partitionIndex) ?? 0) + 1)
     }

@@ -48,9 +48,7 @@ function buildResponse(
     const isNotLeader = errorCode === ErrorCode.NOT_LEADER_OR_FOLLOWER && topic !== undefined
     const currentLeader = isNotLeader ? leaders.of(topic, partition) : NO_LEADER_HINT
     const result = { partitionIndex: partition, errorCode, errorMessage, currentLeader }
-    const partitions = topics.get(topicId)
-    if (partitions === undefined) topics.set(topicId, [result])
-    else partitions.push(result)
+    topics.getOrInsert(topicId, []).push(result)
   }
   const responses = [...topics].map(([topicId, partitions]) => ({ topicId, partitions }))
   return { responses, nodeEndpoints: leaders.nodeEndpoints }

@@ -259,8 +259,7 @@ class TopicResponses {
   }
 
   add({ topicId, partition }: SessionPartitionId, fields: Partial<PartitionResponse>): void {
-    const partitions = this.#topics.get(topicId) ?? new Map<number, PartitionResponse>()
-    this.#topics.set(topicId, partitions)
+    const partitions = this.#topics.getOrInsertComputed(topicId, () => new Map())
     const known = partitions.get(partition) ?? {
       partitionIndex: partition,
       errorCode: ErrorCode.NONE,

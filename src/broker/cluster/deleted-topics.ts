@@ -11,8 +11,7 @@ export class DeletedTopics {
   readonly #names = new WeakMap<Peer, Set<string>>()
 
   add(peer: Peer, name: string): void {
-    const names = this.#names.get(peer) ?? new Set()
-    this.#names.set(peer, names)
+    const names = this.#names.getOrInsertComputed(peer, () => new Set())
     names.delete(name)
     names.add(name)
     for (const oldest of names) {

@@ -95,10 +95,8 @@ function byDirectory(
 ): AssignReplicasToDirsRequest['directories'] {
   const directories = new Map<string, Map<string, number[]>>()
   for (const { directoryId, topicId, partition } of assignments) {
-    const topics = directories.get(directoryId) ?? new Map<string, number[]>()
-    directories.set(directoryId, topics)
-    const partitions = topics.get(topicId) ?? []
-    topics.set(topicId, partitions)
+    const topics = directories.getOrInsertComputed(directoryId, () => new Map())
+    const partitions = topics.getOrInsert(topicId, [])
     partitions.push(partition)
   }
   return [...directories].map(([id, topics]) => ({

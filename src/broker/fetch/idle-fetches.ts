@@ -26,8 +26,7 @@ export class IdleFetches {
     const shortestMs = this.config.current.own.get('samsa.fetch.idle.wait.ms')
     if (shortestMs < 0 || request.minBytes > 1) return request.maxWaitMs
     const nowMs = this.clock.monotonicMs()
-    const sinceMs = this.#idleSinceMs.get(peer) ?? nowMs
-    this.#idleSinceMs.set(peer, sinceMs)
+    const sinceMs = this.#idleSinceMs.getOrInsert(peer, nowMs)
     const grownMs = Math.min(Math.ceil((nowMs - sinceMs) * GROWTH), LONGEST_WAIT_MS)
     return Math.min(request.maxWaitMs, Math.max(shortestMs, grownMs))
   }

@@ -98,8 +98,7 @@ function keyOf(topicId: string, partition: number): string {
 function topicsOf(changes: readonly (readonly [IsrOwner, IsrChange])[]): TopicRequest[] {
   const topics = new Map<string, TopicRequest>()
   for (const [{ topicId, partition }, { leaderEpoch, partitionEpoch, isr }] of changes) {
-    const topic = topics.get(topicId) ?? { topicId, partitions: [] }
-    topics.set(topicId, topic)
+    const topic = topics.getOrInsertComputed(topicId, () => ({ topicId, partitions: [] }))
     topic.partitions.push({
       partitionIndex: partition,
       leaderEpoch,

@@ -200,13 +200,7 @@ export class ShareCoordinators implements SharePersister {
 
   /** Sends one request per API and group, because a request has only one group id. */
   async #send(brokerId: number, batch: readonly QueuedCall[]): Promise<void> {
-    const requests = new Map<string, QueuedCall[]>()
-    for (const each of batch) {
-      const request = `${each.api} ${each.groupId}`
-      const calls = requests.get(request)
-      if (calls === undefined) requests.set(request, [each])
-      else calls.push(each)
-    }
+    const requests = Map.groupBy(batch, ({ api, groupId }) => `${api} ${groupId}`)
     await Promise.all([...requests.values()].map((calls) => this.#sendRequest(brokerId, calls)))
   }
 
@@ -243,12 +237,8 @@ type Results = readonly {
 
 /** @param calls all for the same group */
 function requestOf(calls: readonly StateCall[]) {
-  const topics = new Map<string, SharePartitionId[]>()
-  for (const { partition } of calls) {
-    const known = topics.get(partition.topicId)
-    if (known === undefined) topics.set(partition.topicId, [partition])
-    else known.push(partition)
-  }
+  const partitions = calls.map(({ partition }) => partition)
+  const topics = Map.groupBy(partitions, ({ topicId }) => topicId)
   return {
     groupId: calls[0]!.groupId,
     topics: [...topics].map(([topicId, partitions]) => ({ topicId, partitions })),

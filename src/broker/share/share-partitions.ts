@@ -200,8 +200,8 @@ export class SharePartitions {
       onChange,
       onComplete: (run) => this.onComplete?.(groupId, id, run),
     })
-    const partitions = this.#groups.get(groupId) ?? new Map<string, SharePartition>()
-    this.#groups.set(groupId, partitions.set(keyOf(id), partition))
+    const partitions = this.#groups.getOrInsertComputed(groupId, () => new Map())
+    partitions.set(keyOf(id), partition)
     partition.load().then(onChange, () => {
       this.#evict(groupId, id, partition)
       onChange()

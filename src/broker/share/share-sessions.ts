@@ -38,8 +38,7 @@ export class ShareSession {
 
   update(requested: readonly SessionPartitionId[], forgotten: readonly SessionPartitionId[]): void {
     for (const id of requested) {
-      if (!this.#partitions.has(keyOf(id)))
-        this.#partitions.set(keyOf(id), { ...id, mustRespond: true })
+      this.#partitions.getOrInsertComputed(keyOf(id), () => ({ ...id, mustRespond: true }))
     }
     for (const id of forgotten) this.#partitions.delete(keyOf(id))
   }
@@ -130,8 +129,8 @@ export class ShareSessions {
     if (last !== undefined) this.remove(last)
     if (this.#size >= this.limit()) throw new KafkaError(ErrorCode.SHARE_SESSION_LIMIT_REACHED)
     const session = new ShareSession(groupId, memberId, partitions)
-    const members = this.#groups.get(groupId) ?? new Map<string, ShareSession>()
-    this.#groups.set(groupId, members.set(memberId, session))
+    const members = this.#groups.getOrInsertComputed(groupId, () => new Map())
+    members.set(memberId, session)
     this.#size++
     return session
   }

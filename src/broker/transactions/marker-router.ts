@@ -60,8 +60,7 @@ export class MarkerRouter implements TransactionMarkerChannel {
     for (const { name, partitionIndexes } of topics) {
       for (const index of partitionIndexes) {
         const leader = topicsByName.get(name)?.partitions.get(index)?.leader
-        const partitions = byLeader.get(leader) ?? new TopicPartitions()
-        byLeader.set(leader, partitions)
+        const partitions = byLeader.getOrInsertComputed(leader, () => new TopicPartitions())
         partitions.add(name, index)
       }
     }

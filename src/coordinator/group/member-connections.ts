@@ -300,11 +300,7 @@ export class MemberConnections {
     const { groups } = this.services
     const group = groups.findWithOffsets(groupId) ?? groups.share.get(groupId)
     if (group === undefined) return undefined
-    let state = this.#groups.get(group)
-    if (state === undefined) {
-      state = new GroupConnections()
-      this.#groups.set(group, state)
-    }
+    const state = this.#groups.getOrInsertComputed(group, () => new GroupConnections())
     return { group, state }
   }
 }

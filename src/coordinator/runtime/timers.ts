@@ -145,14 +145,8 @@ export class PartitionTimers implements CoordinatorTimers {
 
   #add(entry: Entry): void {
     const { key, memberId } = entry
-    let members = this.#entries.get(key)
-    if (members === undefined) {
-      members = new Map()
-      this.#entries.set(key, members)
-    }
-    const entries = members.get(memberId)
-    if (entries === undefined) members.set(memberId, [entry])
-    else entries.push(entry)
+    const members = this.#entries.getOrInsertComputed(key, () => new Map())
+    members.getOrInsert(memberId, []).push(entry)
   }
 
   #remove(entry: Entry): void {

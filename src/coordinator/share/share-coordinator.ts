@@ -219,8 +219,7 @@ export class ShareCoordinator {
     }
     const pending = new Map<string, Map<number, Promise<Persisted & R>>>()
     for (const { topicId, partitions } of topics) {
-      const byPartition = pending.get(topicId) ?? new Map<number, Promise<Persisted & R>>()
-      pending.set(topicId, byPartition)
+      const byPartition = pending.getOrInsertComputed(topicId, () => new Map())
       for (const requested of partitions) {
         const key = { groupId, topicId, partition: requested.partition }
         byPartition.set(requested.partition, this.#run(key, requested, operation))

@@ -19,9 +19,7 @@ export class TopicPartitions {
   }
 
   add(topic: string, partition: number): void {
-    const partitions = this.#byTopic.get(topic)
-    if (partitions === undefined) this.#byTopic.set(topic, new Set([partition]))
-    else partitions.add(partition)
+    this.#byTopic.getOrInsertComputed(topic, () => new Set()).add(partition)
   }
 
   delete(topic: string, partition: number): void {

@@ -61,9 +61,7 @@ export class OpenFiles {
     this.#shrink(1)
     this.#files.add(file)
     const directory = dirname(file.path)
-    const siblings = this.#byDirectory.get(directory)
-    if (siblings === undefined) this.#byDirectory.set(directory, new Set([file]))
-    else siblings.add(file)
+    this.#byDirectory.getOrInsertComputed(directory, () => new Set()).add(file)
   }
 
   /** Unregisters a closed descriptor. */

@@ -117,12 +117,12 @@ export class MemoryNetwork {
   }
 
   #hostOf(machine: string): Host {
-    let owner = this.#hosts.get(machine)
-    if (owner === undefined) {
-      owner = { machine, isKilled: false, sockets: new Set(), ports: new Set() }
-      this.#hosts.set(machine, owner)
-    }
-    return owner
+    return this.#hosts.getOrInsertComputed(machine, () => ({
+      machine,
+      isKilled: false,
+      sockets: new Set(),
+      ports: new Set(),
+    }))
   }
 
   /** Returns a machine's IP address, which servers see as the remote address. */

@@ -180,7 +180,7 @@ function search(
     // In the header alone, these two are `header-version` and `compact-client-id`.
     const isGeneral = kind === 'missing-tag-count' || kind === 'compact-length'
     if (isGeneral && trial.corrections.every(isInHeader)) continue
-    explanations.set(kind, [...(explanations.get(kind) ?? []), trial.corrections])
+    explanations.getOrInsert(kind, []).push(trial.corrections)
   }
   return { explanations, isExhaustive: plain.isExhaustive }
 }

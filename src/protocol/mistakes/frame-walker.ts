@@ -114,8 +114,7 @@ export class FrameWalker {
 
   #struct(fields: Fields, path: string): void {
     const trial = this.#trial
-    if (!this.#plans.has(fields)) this.#plans.set(fields, [])
-    const plans = this.#plans.get(fields)!
+    const plans = this.#plans.getOrInsert(fields, [])
     plans[this.#version] ??= planStruct(fields, this.#version, this.#isFlexible).fields.filter(
       ({ present }) => present,
     )

@@ -62,8 +62,8 @@ export class Trial extends Reader {
     this.isExhaustive = this.#places.length < MAX_PLACES
     if (!this.isExhaustive) return false
     this.#places.push({ kind, scope: place })
-    if (!this.#scopes.has(kind)) this.#scopes.set(kind, new Set([EVERYWHERE]))
-    for (const scope of scopes) this.#scopes.get(kind)!.add(scope)
+    const known = this.#scopes.getOrInsertComputed(kind, () => new Set([EVERYWHERE]))
+    for (const scope of scopes) known.add(scope)
     return false
   }
 

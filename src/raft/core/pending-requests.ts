@@ -20,12 +20,11 @@ export class PendingRequests {
   }
 
   #peer(id: number): Peer {
-    let peer = this.#peers.get(id)
-    if (!peer) {
-      peer = { inFlight: undefined, backoffUntilMs: 0, unresponsiveUntilMs: 0 }
-      this.#peers.set(id, peer)
-    }
-    return peer
+    return this.#peers.getOrInsertComputed(id, () => ({
+      inFlight: undefined,
+      backoffUntilMs: 0,
+      unresponsiveUntilMs: 0,
+    }))
   }
 
   /** Returns the earliest time in ms at which a request may be sent to the peer. */

@@ -41,8 +41,8 @@ export class ClientLimits {
       const limit = values.get(key)
       if (limit === undefined || entity.has(IP)) continue
       const user = entity.get(USER)
-      const ofUser = this.#limits.get(user) ?? new Map<Name, number>()
-      this.#limits.set(user, ofUser.set(entity.get(CLIENT_ID), limit))
+      const ofUser = this.#limits.getOrInsertComputed(user, () => new Map())
+      ofUser.set(entity.get(CLIENT_ID), limit)
     }
   }
 

@@ -70,7 +70,7 @@ export function selectKeys(store: KeyStore | undefined): readonly KeyEntry[] {
   const kinds = new Map<string | undefined, KeyEntry>()
   for (const entry of ordered) {
     const { asymmetricKeyType } = entry.key()
-    if (!kinds.has(asymmetricKeyType)) kinds.set(asymmetricKeyType, entry)
+    kinds.getOrInsert(asymmetricKeyType, entry)
   }
   return [...kinds.values()]
 }

@@ -271,13 +271,9 @@ export class Admin {
   }
 
   async deleteGroups(groupsNames: readonly string[]): Promise<void> {
-    const coordinators = new Map<RequestClient, string[]>()
-    for (const groupId of groupsNames) {
-      const coordinator = this.brokers().coordinator('group', groupId)
-      const items = coordinators.get(coordinator)
-      if (items === undefined) coordinators.set(coordinator, [groupId])
-      else items.push(groupId)
-    }
+    const coordinators = Map.groupBy(groupsNames, (groupId) =>
+      this.brokers().coordinator('group', groupId),
+    )
     for (const [coordinator, items] of coordinators) {
       const { results } = await coordinator.send(
         DeleteGroupsRequest,

@@ -265,10 +265,11 @@ export class ClusterClient implements Brokers {
       const key = `${nodeId} ${query.key}`
       const sendAll = (items: readonly TopicPartition[]) =>
         query.send(this.broker(nodeId), items as readonly Item[])
-      const combiner =
-        this.#combiners.get(key) ??
-        new RequestCombiner<TopicPartition, unknown>(sendAll, () => this.#combiners.delete(key))
-      this.#combiners.set(key, combiner)
+      const combiner = this.#combiners.getOrInsertComputed(
+        key,
+        () =>
+          new RequestCombiner<TopicPartition, unknown>(sendAll, () => this.#combiners.delete(key)),
+      )
       return combiner.add(item) as Promise<Result>
     }
     return this.#withRoute(partitionKey(item.topic, item.partition), options, find, send)

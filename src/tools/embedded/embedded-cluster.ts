@@ -280,8 +280,7 @@ export class EmbeddedCluster extends EmbeddedKafka implements RunningCluster {
       const log = this.parts.view.log(topic, partition)
       // An unused partition with one replica has no log yet.
       if (log === undefined) return this.leaderOf(topic, partition) !== undefined
-      const end = ends.get(log) ?? log.logEndOffset
-      ends.set(log, end)
+      const end = ends.getOrInsert(log, log.logEndOffset)
       return log.highWatermark >= end
     }
   }

@@ -249,7 +249,7 @@ function updatedMember(
 function supportedProtocols({ protocols }: JoinGroupRequest) {
   const byName = new Map<string, Buffer>()
   for (const { name, metadata } of protocols) {
-    if (!byName.has(name)) byName.set(name, Buffer.from(metadata))
+    byName.getOrInsertComputed(name, () => Buffer.from(metadata))
   }
   return [...byName].map(([name, metadata]) => ({ name, metadata }))
 }

@@ -95,11 +95,7 @@ export class PartitionEpochs {
   own({ memberEpoch, assignedPartitions, partitionsPendingRevocation }: Owner): void {
     for (const assignment of [assignedPartitions, partitionsPendingRevocation]) {
       for (const [topicId, partitions] of assignment) {
-        let epochs = this.#epochs.get(topicId)
-        if (epochs === undefined) {
-          epochs = new Map()
-          this.#epochs.set(topicId, epochs)
-        }
+        const epochs = this.#epochs.getOrInsertComputed(topicId, () => new Map())
         for (const partition of partitions.keys()) {
           epochs.set(partition, Math.max(memberEpoch, epochs.get(partition) ?? memberEpoch))
         }

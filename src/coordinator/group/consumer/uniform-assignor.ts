@@ -149,13 +149,8 @@ class HomogeneousAssignment {
     }
   }
 
-  readonly #hashOf = (topicId: string): number => {
-    const known = this.#hashes.get(topicId)
-    if (known !== undefined) return known
-    const hash = uuidHashCode(topicId)
-    this.#hashes.set(topicId, hash)
-    return hash
-  }
+  readonly #hashOf = (topicId: string): number =>
+    this.#hashes.getOrInsertComputed(topicId, uuidHashCode)
 }
 
 /** Maximum number of balancing passes over all topics. */
@@ -319,9 +314,7 @@ function compareTopics(a: SubscribedTopic, b: SubscribedTopic): number {
 function partitionsByOwner({ owners }: SubscribedTopic): Map<number, number[]> {
   const owned = new Map<number, number[]>()
   for (const [partition, owner] of owners.entries()) {
-    const partitions = owned.get(owner)
-    if (partitions === undefined) owned.set(owner, [partition])
-    else partitions.push(partition)
+    owned.getOrInsert(owner, []).push(partition)
   }
   return owned
 }

@@ -224,9 +224,7 @@ export function assigned(
 }
 
 function put(assignment: Epochs, topicId: string, partition: number, epoch: number): void {
-  const epochs = assignment.get(topicId)
-  if (epochs === undefined) assignment.set(topicId, new Map<number, number>().set(partition, epoch))
-  else epochs.set(partition, epoch)
+  assignment.getOrInsertComputed(topicId, () => new Map()).set(partition, epoch)
 }
 
 function inOrder(epochs: ReadonlyMap<number, number>): ReadonlyMap<number, number> {

@@ -302,11 +302,10 @@ class UpdatedGroupSpec implements GroupSpec {
     const { group, metadata } = this.options
     for (const target of group.targetAssignment.values()) {
       for (const [topicId, partitions] of target) {
-        let of = this.#assigned.get(topicId)
-        if (of === undefined) {
-          of = new Uint8Array(metadata.topicById(topicId)?.partitionCount ?? 0)
-          this.#assigned.set(topicId, of)
-        }
+        const of = this.#assigned.getOrInsertComputed(
+          topicId,
+          () => new Uint8Array(metadata.topicById(topicId)?.partitionCount ?? 0),
+        )
         // If the topic has shrunk, writes beyond the array's end are ignored, as intended.
         for (const partition of partitions) of[partition] = 1
       }

@@ -60,8 +60,10 @@ export class OffsetDescriptions {
       const topic = this.metadata.topic(topicName)
       if (topic !== undefined) {
         if (!isValidQuery(groupId, partitions)) return invalidQueryError(groupId)
-        const requested = known.get(topic.id) ?? { name: topicName, partitions: new Set() }
-        known.set(topic.id, requested)
+        const requested = known.getOrInsertComputed(topic.id, () => ({
+          name: topicName,
+          partitions: new Set(),
+        }))
         for (const partition of partitions) requested.partitions.add(partition)
         continue
       }

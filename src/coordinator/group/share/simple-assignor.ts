@@ -87,9 +87,7 @@ class Share {
 
   add({ topicId, partition }: TopicIdPartition): void {
     const topics = this.#copied()
-    const partitions = topics.get(topicId)
-    if (partitions === undefined) topics.set(topicId, new Set([partition]))
-    else partitions.add(partition)
+    topics.getOrInsertComputed(topicId, () => new Set()).add(partition)
   }
 
   /** Keeps a topic even when its last partition is removed, as Kafka does. */
@@ -259,20 +257,12 @@ class PartitionDistributor {
   }
 
   #assignedTo(member: number): Map<string, TopicIdPartition> {
-    const known = this.#partitionsOf.get(member)
-    if (known !== undefined) return known
-    const partitions = new Map<string, TopicIdPartition>()
-    this.#partitionsOf.set(member, partitions)
-    return partitions
+    return this.#partitionsOf.getOrInsertComputed(member, () => new Map())
   }
 
   #ownersOf(partition: TopicIdPartition): PartitionOwners {
     const key = keyOf(partition)
-    const known = this.#owners.get(key)
-    if (known !== undefined) return known
-    const owners: PartitionOwners = { partition, members: [], peakSize: 0 }
-    this.#owners.set(key, owners)
-    return owners
+    return this.#owners.getOrInsertComputed(key, () => ({ partition, members: [], peakSize: 0 }))
   }
 }
 

@@ -119,8 +119,10 @@ export class StateInitialization {
     const topics = new Map<string, StateTopic & { readonly partitions: Set<number> }>()
     for (const { topicId, partition } of partitions) {
       const name = this.services.metadata.topicById(topicId)?.name
-      const topic = topics.get(topicId) ?? { name: name ?? UNKNOWN_TOPIC, partitions: new Set() }
-      topics.set(topicId, topic)
+      const topic = topics.getOrInsertComputed(topicId, () => ({
+        name: name ?? UNKNOWN_TOPIC,
+        partitions: new Set(),
+      }))
       topic.partitions.add(partition)
     }
     return topics

@@ -186,9 +186,7 @@ function readersOf(subtopologies: readonly Subtopology[]): ReadonlyMap<string, n
   const readers = new Map<string, number[]>()
   for (const [position, { repartitionSourceTopics }] of subtopologies.entries()) {
     for (const { name } of repartitionSourceTopics) {
-      const known = readers.get(name)
-      if (known) known.push(position)
-      else readers.set(name, [position])
+      readers.getOrInsert(name, []).push(position)
     }
   }
   return readers

@@ -45,9 +45,7 @@ function tasksByMember({ members, tasks }: TaskAssignmentBuilder): ReadonlyMap<s
 function add(member: Member, role: 'active' | 'standby', { subtopologyId, partition }: Task): void {
   member[role] ??= new Map()
   const tasks = member[role]
-  const partitions = tasks.get(subtopologyId)
-  if (partitions) partitions.add(partition)
-  else tasks.set(subtopologyId, new Set<number>().add(partition))
+  tasks.getOrInsertComputed(subtopologyId, () => new Set()).add(partition)
 }
 
 /** A task during assignment. */
@@ -85,8 +83,7 @@ class TaskAssignmentBuilder {
     const copies = new Map<Task, StateCopy[]>()
     this.members = [...group.members].map(([memberId, spec]) => {
       const { processId } = spec
-      const process = processes.get(processId) ?? new Process()
-      processes.set(processId, process)
+      const process = processes.getOrInsertComputed(processId, () => new Process())
       const member = process.addMember(memberId)
       recordState(member, spec, tasks, copies)
       return member
@@ -223,11 +220,10 @@ function recordState(
 ): void {
   const addCopy = (task: Task | undefined, isStandby: boolean, offset: bigint): void => {
     if (task === undefined) return
-    const known = copies.get(task) ?? []
+    const known = copies.getOrInsert(task, [])
     const last = known.at(-1)
     if (last?.member === member) last.offset = offset
     else known.push({ member, isStandby, offset })
-    copies.set(task, known)
   }
   for (const [id, partitions] of active) {
     for (const partition of partitions.keys()) {

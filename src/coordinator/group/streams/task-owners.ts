@@ -54,19 +54,14 @@ export class TaskOwners {
 
 /** Gets or creates a subtopology's map. The group's topology bounds their number. */
 function ofSubtopology<Value>(all: ByTask<Value>, subtopologyId: string): Map<number, Value> {
-  let values = all.get(subtopologyId)
-  if (values === undefined) {
-    values = new Map()
-    all.set(subtopologyId, values)
-  }
-  return values
+  return all.getOrInsertComputed(subtopologyId, () => new Map())
 }
 
 function addCopies(all: ByTask<Set<string>>, tasks: EpochAssignment, processId: string): void {
   for (const [subtopologyId, partitions] of tasks) {
     const copies = ofSubtopology(all, subtopologyId)
     for (const partition of partitions.keys()) {
-      copies.set(partition, (copies.get(partition) ?? new Set<string>()).add(processId))
+      copies.getOrInsertComputed(partition, () => new Set()).add(processId)
     }
   }
 }

@@ -43,8 +43,8 @@ export class PartitionMap<T> {
   }
 
   set(topic: string, partition: number, value: T): void {
-    const values = this.#byTopic.get(topic) ?? new Map<number, T>()
-    this.#byTopic.set(topic, values.set(partition, value))
+    const values = this.#byTopic.getOrInsertComputed(topic, () => new Map())
+    values.set(partition, value)
   }
 }
 

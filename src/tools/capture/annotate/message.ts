@@ -120,11 +120,9 @@ class Annotator {
   }
 
   private struct(fields: Fields, path: string): void {
-    let plan = this.plans.get(fields)
-    if (plan === undefined) {
-      plan = planStruct(fields, this.version, this.flexible)
-      this.plans.set(fields, plan)
-    }
+    const plan = this.plans.getOrInsertComputed(fields, () =>
+      planStruct(fields, this.version, this.flexible),
+    )
     for (const field of plan.fields) {
       if (field.present && field.tag === undefined) this.field(field, path, fields)
     }

@@ -45,12 +45,11 @@ export class ConsumerFailures {
       return
     }
     const nowMs = this.clock.monotonicMs() - this.#excludedMs
-    const streak = this.#streaks.get(subject) ?? {
+    const streak = this.#streaks.getOrInsertComputed(subject, () => ({
       firstMs: nowMs,
       lastMs: nowMs,
       longestAttemptMs: 0,
-    }
-    this.#streaks.set(subject, streak)
+    }))
     // The longest attempt does not count, because an unresponsive broker costs a whole request timeout.
     streak.longestAttemptMs = Math.max(streak.longestAttemptMs, nowMs - streak.lastMs)
     streak.lastMs = nowMs

@@ -26,9 +26,7 @@ export class QuorumProbe {
   }
 
   status(client: RequestClient): Promise<QuorumStatus> {
-    const status = this.#inFlight.get(client) ?? this.#request(client)
-    this.#inFlight.set(client, status)
-    return status
+    return this.#inFlight.getOrInsertComputed(client, () => this.#request(client))
   }
 
   #request(client: RequestClient): Promise<QuorumStatus> {

@@ -262,7 +262,7 @@ function clientIdsOf(captured: readonly GroupExchange[]): ReadonlyMap<string, st
   const clientIds = new Map<string, string>()
   for (const each of captured) {
     const memberId = memberIdOf(each)
-    if (!clientIds.has(memberId)) clientIds.set(memberId, each.clientId)
+    clientIds.getOrInsert(memberId, each.clientId)
   }
   return clientIds
 }

@@ -92,8 +92,7 @@ export class AccessHistory {
       return undefined
     }
     this.#size++
-    const resources = clients.get(key) ?? []
-    clients.set(key, resources)
+    const resources = clients.getOrInsert(key, [])
     const operations = { needed: 0, denied: 0 }
     resources[type] = (resources[type] ?? new Map()).set(name, operations)
     return operations

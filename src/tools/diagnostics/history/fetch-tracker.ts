@@ -180,8 +180,8 @@ export class FetchTracker {
   }
 
   #index(position: FetchPosition): void {
-    const known = this.#byTopic.get(position.topic) ?? new Map<number, FetchPosition>()
-    this.#byTopic.set(position.topic, known.set(position.partition, position))
+    const known = this.#byTopic.getOrInsertComputed(position.topic, () => new Map())
+    known.set(position.partition, position)
   }
 }
 

@@ -297,8 +297,7 @@ export function clientMetrics(text: PrometheusText, pushed: readonly PushedSerie
   const metrics = new Map<string, { readonly isCounter: boolean; samples: Map<string, Sample> }>()
   for (const { name, isCounter, labels, value } of pushed) {
     const known = nameOf(name)
-    const metric = metrics.get(known) ?? { isCounter, samples: new Map() }
-    metrics.set(known, metric)
+    const metric = metrics.getOrInsertComputed(known, () => ({ isCounter, samples: new Map() }))
     const own = Object.entries(labels).map(([label, each]) => [legal(label), each])
     const sample = Object.fromEntries(own)
     // Prometheus rejects duplicate samples.

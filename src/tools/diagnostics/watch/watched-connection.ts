@@ -127,7 +127,7 @@ export class WatchedConnection implements FetchingConnection, Opening {
       const topic = 'topicId' in each && each.topicId !== ZERO_UUID ? `${each.topicId}` : each.name
       for (const partition of each.partitionIndexes) {
         const key = partitionKey({ topic, partition })
-        if (!this.assigned.has(key)) this.assigned.set(key, now)
+        this.assigned.getOrInsert(key, now)
       }
     }
   }

@@ -32,8 +32,9 @@ export class CommandRequests {
 
   /** Returns the encoded response, or undefined if the broker would close the connection. */
   exchange(broker: LocalBroker, frame: Buffer): Promise<Buffer | undefined> {
-    const dispatcher = this.#dispatchers.get(broker) ?? this.#dispatcherOf(broker)
-    this.#dispatchers.set(broker, dispatcher)
+    const dispatcher = this.#dispatchers.getOrInsertComputed(broker, () =>
+      this.#dispatcherOf(broker),
+    )
     return broker.client.exchange(dispatcher, frame)
   }
 

@@ -39,8 +39,7 @@ export class TestJournal implements Journal {
   }
 
   listen(listener: Listener): () => void {
-    const isolated = this.#isolated.get(listener) ?? isolateCallback(listener)
-    this.#isolated.set(listener, isolated)
+    const isolated = this.#isolated.getOrInsertComputed(listener, () => isolateCallback(listener))
     const remove = this.journal.listen(isolated)
     return () => {
       this.#isolated.delete(listener)

@@ -86,7 +86,7 @@ export class FetchControls {
     ms: number,
   ): void {
     const delay: Delay = { matcher, isOver: false, isRead: false }
-    this.#delays.set(peer, (this.#delays.get(peer) ?? new Map()).set(fault, delay))
+    this.#delays.getOrInsertComputed(peer, () => new Map()).set(fault, delay)
     this.#apply(control, delay)
     void fault.wait(peer, ms).then(() => {
       delay.isOver = true

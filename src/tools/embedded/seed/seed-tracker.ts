@@ -35,8 +35,7 @@ export class SeedTracker {
   begin(existing: ExistingNames): void {
     const { topics, subjects, groups } = this.#history
     for (const [name, declared] of this.#declared.topics) {
-      const topic = topics.get(name) ?? this.#newTopic(name, declared)
-      topics.set(name, topic)
+      const topic = topics.getOrInsertComputed(name, () => this.#newTopic(name, declared))
       const others = topic.configs.filter(([key, value]) => declared.configs.get(key) !== value)
       topic.configs = [...others, ...declared.configs]
       if (hasHadRecords(this.running, name)) continue

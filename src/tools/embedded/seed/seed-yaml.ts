@@ -166,7 +166,7 @@ class Converter {
     for (const source of sources) {
       if (!isObject(source)) this.#fail(key, 'the value of the merge key << must be a mapping')
       for (const [name, item] of source) {
-        if (!map.has(name)) map.set(name, item)
+        map.getOrInsert(name, item)
       }
     }
   }

@@ -123,10 +123,9 @@ export function identifier(
   return (result) => {
     const id = identityOf(result, paths)
     const variant = identityOf(result, copied)
-    const numbers = variants.get(id) ?? new Map<string, number>()
-    variants.set(id, numbers)
-    if (!numbers.has(variant)) numbers.set(variant, numbers.size)
-    return `${id}${numbers.get(variant)}`
+    const numbers = variants.getOrInsertComputed(id, () => new Map())
+    const number = numbers.getOrInsert(variant, numbers.size)
+    return `${id}${number}`
   }
 }
 

@@ -34,7 +34,7 @@ export class CommitTimer {
 
   /** librdkafka starts the timer when it is created, and other clients when they get their assignment. */
   observe({ context: { apiKey, peer }, request }: Exchange): void {
-    if (!this.#connectedMs.has(peer)) this.#connectedMs.set(peer, this.nowMs())
+    this.#connectedMs.getOrInsertComputed(peer, () => this.nowMs())
     if (!isLibrdkafka(peer)) {
       if (apiKey === ApiKey.OffsetFetch) this.#startMs = this.nowMs()
       return

@@ -252,7 +252,7 @@ export class Traffic {
         headers: copied,
       })
     }
-    this.inputs.set(topic, (this.inputs.get(topic) ?? new Set<number>()).add(partition))
+    this.inputs.getOrInsertComputed(topic, () => new Set()).add(partition)
     const place = `${topic}/${partition}/${clientId}`
     const last = all.at(-1)!.offset
     const onReceived = (): void => {
@@ -264,9 +264,8 @@ export class Traffic {
       increase(this.redelivered, topic, all.filter((each) => each.offset < known).length)
       this.#deliveredEnds.set(place, Math.max(known, last + 1))
       this.receivedEnds.set(`${topic}/${partition}`, last + 1)
-      const deliveries = this.#deliveries.get(`${topic}/${partition}`) ?? []
+      const deliveries = this.#deliveries.getOrInsert(`${topic}/${partition}`, [])
       if (this.steps.length < MAX_STEPS) deliveries.push({ offset, atMs: this.nowMs() })
-      this.#deliveries.set(`${topic}/${partition}`, deliveries)
     }
     const offsets = last === offset ? `offset ${offset}` : `offsets ${offset}-${last}`
     return { topic, count: all.length, text: `${topic}-${partition} ${offsets}`, onReceived }
@@ -332,13 +331,12 @@ export class Traffic {
     if (isolationLevel === 0) this.behaviours.add('read-uncommitted')
     for (const { topic: name, topicId, partitions } of topics) {
       const topic = this.topicOf(name, topicId)
-      const positions = this.positions.get(topic) ?? new Map<number, number>()
+      const positions = this.positions.getOrInsertComputed(topic, () => new Map())
       for (const { partition, fetchOffset } of partitions) {
         positions.set(partition, fetchOffset)
         const place = `${topic}/${partition}`
-        if (!this.starts.has(place)) this.starts.set(place, fetchOffset)
+        this.starts.getOrInsert(place, fetchOffset)
       }
-      this.positions.set(topic, positions)
     }
   }
 

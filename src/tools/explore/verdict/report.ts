@@ -128,9 +128,8 @@ function gapLines({ notJudged }: Exploration): readonly string[] {
   const longestFirst = notJudged.toSorted((a, b) => (b.timeoutMs ?? 0) - (a.timeoutMs ?? 0))
   for (const { id, remedy, wasTried } of longestFirst) {
     const withoutTimeouts = remedy.replace(/\d/g, '')
-    const lines = groups.get(withoutTimeouts) ?? [`${remedy}:`]
+    const lines = groups.getOrInsertComputed(withoutTimeouts, () => [`${remedy}:`])
     lines.push(`  ${id}${wasTried ? '' : ' (omitted)'}`)
-    groups.set(withoutTimeouts, lines)
   }
   return section('Not judged', [...groups.values()].flat())
 }

@@ -57,9 +57,7 @@ export class Batches {
 
   #begin(partition: number): OpenBatch {
     const batch = new OpenBatch(partition, this.options.batchSize)
-    const queue = this.#queues.get(partition)
-    if (queue === undefined) this.#queues.set(partition, [batch])
-    else queue.push(batch)
+    this.#queues.getOrInsert(partition, []).push(batch)
     return batch
   }
 }

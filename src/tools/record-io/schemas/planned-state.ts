@@ -26,8 +26,7 @@ export class PlannedState extends SchemaState {
   }
 
   override versions(subject: string): readonly SubjectSchema[] {
-    if (!this.#versions.has(subject)) this.#versions.set(subject, this.#merge(subject))
-    return this.#versions.get(subject)!
+    return this.#versions.getOrInsertComputed(subject, () => this.#merge(subject))
   }
 
   override withId(context: string, id: number): Iterable<SubjectSchema> {

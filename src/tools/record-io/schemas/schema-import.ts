@@ -157,9 +157,10 @@ export class SchemaImport {
     for await (const chunk of this.records()) {
       for (const group of prefixGroups(chunk, pending)) {
         if (this.choice[group.part] !== undefined) continue
-        const evidence =
-          this.#evidence.get(group.name) ?? new SchemaIdEvidence(group, this.#withId(group.id))
-        this.#evidence.set(group.name, evidence)
+        const evidence = this.#evidence.getOrInsertComputed(
+          group.name,
+          () => new SchemaIdEvidence(group, this.#withId(group.id)),
+        )
         const problems = await this.#problems(group)
         for (const [i, { at, encoded }] of group.members.entries())
           evidence.add(at, encoded, problems[i])

@@ -222,8 +222,7 @@ function advance(
   positions: Positions,
   { topic, partition, records, rows }: Batch,
 ): Map<string, number> {
-  const routes = positions.get(topic) ?? new Map<string, number>()
-  positions.set(topic, routes)
+  const routes = positions.getOrInsertComputed(topic, () => new Map())
   const last = new Map<string, number>()
   for (let i = 0; i < rows.length; i++) {
     const row = rows[i]!

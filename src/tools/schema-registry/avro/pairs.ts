@@ -12,11 +12,7 @@ export class PairMap<One extends object, Other extends object, Value> {
   }
 
   set(one: One, other: Other, value: Value): void {
-    let values = this.#values.get(one)
-    if (!values) {
-      values = new Map()
-      this.#values.set(one, values)
-    }
+    const values = this.#values.getOrInsertComputed(one, () => new Map())
     if (!values.has(other)) this.#size++
     values.set(other, value)
   }

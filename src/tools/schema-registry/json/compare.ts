@@ -179,11 +179,6 @@ export class SchemaComparison implements Comparison {
   }
 
   #id(object: object): number {
-    let id = this.#ids.get(object)
-    if (id === undefined) {
-      id = this.#ids.size
-      this.#ids.set(object, id)
-    }
-    return id
+    return this.#ids.getOrInsert(object, this.#ids.size)
   }
 }

@@ -59,12 +59,7 @@ function metaSchemaOf(ajv: Validator, uri: string): ValidateFunction {
 const validators = new Map<Draft, ValidateFunction>()
 
 function validatorOf(draft: Draft): ValidateFunction {
-  let validator = validators.get(draft)
-  if (!validator) {
-    validator = makeValidator(draft)
-    validators.set(draft, validator)
-  }
-  return validator
+  return validators.getOrInsertComputed(draft, () => makeValidator(draft))
 }
 
 /** Returns the meta-schema of a draft, which other schemas can reference. */

@@ -17,8 +17,7 @@ export class SchemaEquality {
 
   isSame(a: Schema, b: Schema): boolean {
     if (a === b) return true
-    const known = this.#same.get(a) ?? new Set()
-    this.#same.set(a, known)
+    const known = this.#same.getOrInsertComputed(a, () => new Set())
     if (known.has(b)) return true
     // Recursive schemas are equal if everything outside the cycle is.
     known.add(b)

@@ -45,8 +45,7 @@ export function interpretOptions(
     const seen = new Map<Message, Set<string>>()
     for (const option of file.options) {
       const { target } = option
-      const paths = seen.get(target) ?? new Set()
-      seen.set(target, paths)
+      const paths = seen.getOrInsertComputed(target, () => new Set())
       const name = interpret(option, paths, file, symbols, extensions)
       details.options.set(target, [...(details.options.get(target) ?? []), name])
     }

@@ -254,9 +254,7 @@ class MultiMap<Key, Value> {
   }
 
   add(key: Key, value: Value): void {
-    const group = this.#groups.get(key)
-    if (group === undefined) this.#groups.set(key, new Set([value]))
-    else group.add(value)
+    this.#groups.getOrInsertComputed(key, () => new Set()).add(value)
   }
 
   delete(key: Key, value: Value): void {

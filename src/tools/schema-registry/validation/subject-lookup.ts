@@ -55,8 +55,8 @@ export class SubjectLookup {
     const source = state.source(schema.subject, schema)
     const name = await this.formats.recordName(schema.schemaType, source, path)
     if (name === undefined) return undefined
-    const names = this.#names.get(schema) ?? new Map<string, string>()
-    this.#names.set(schema, names.set(path.join(), name))
+    const names = this.#names.getOrInsertComputed(schema, () => new Map())
+    names.set(path.join(), name)
     return name
   }
 }

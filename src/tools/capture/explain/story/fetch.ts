@@ -258,7 +258,7 @@ function causesOf(
   const hasRecords = outcomes.some(({ records }) => records > 0)
   for (const { name, cause, tone } of outcomes.slice(0, MAX_EXPLAINED)) {
     if (cause !== undefined && !(hasRecords && tone === 'quiet'))
-      byCause.set(cause, [...(byCause.get(cause) ?? []), name])
+      byCause.getOrInsert(cause, []).push(name)
   }
   const causes = [...byCause].map(([cause, names]) =>
     outcomes.length === 1 ? cause : `${listed(names)}: ${cause}`,

@@ -45,7 +45,7 @@ export async function copyTopics(
   /** The affected topics, by a description of the omission. */
   const omissions = new Map<string, string[]>()
   const omit = (description: string, topic: string): void => {
-    omissions.set(description, [...(omissions.get(description) ?? []), topic])
+    omissions.getOrInsert(description, []).push(topic)
   }
   const selected: { name: string; partitions: number }[] = []
   const replicationFactors = new Map<string, number>()

@@ -18,10 +18,9 @@ export async function setThrottles(
 ): Promise<void> {
   const topics = new Map<string, [leaders: string[], followers: string[]]>()
   for (const { topic, partition, sources, destinations } of moves) {
-    const lists = topics.get(topic) ?? [[], []]
+    const lists = topics.getOrInsert(topic, [[], []])
     lists[0].push(...sources.map((id) => `${partition}:${id}`))
     lists[1].push(...destinations.map((id) => `${partition}:${id}`))
-    topics.set(topic, lists)
   }
   for (const [topic, [leaders, followers]] of topics) {
     await alter(brokers, topic, leaders.sort().join(), followers.sort().join())

@@ -159,7 +159,7 @@ function addDefaultListener(
     const host = isForBitnami(environment) || !isAlone(given) ? '' : DEFAULT_HOST
     const listener = `${protocol}://${host}:${args.port ?? DEFAULT_PORT}`
     given.set('listeners', onAllInterfaces(listener))
-    if (!given.has('advertised.listeners')) given.set('advertised.listeners', listener)
+    given.getOrInsert('advertised.listeners', listener)
   } else if (args.port !== undefined && !isAlone(given)) {
     given.set('listeners', KAFKA_LISTENERS)
     setPort(given, args.port)

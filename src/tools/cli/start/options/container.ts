@@ -126,9 +126,7 @@ function addLegacyListeners(properties: Map<string, string>): void {
   const port = [properties.get('port')].find((text) => /^\d+$/.test(text ?? '')) ?? DEFAULT_PORT
   const advertisedPort = properties.get('advertised.port') || port
   properties.set('advertised.listeners', `PLAINTEXT://${host}:${advertisedPort}`)
-  if (!properties.has('listeners')) {
-    properties.set('listeners', `PLAINTEXT://${ALL_INTERFACES}:${port}`)
-  }
+  properties.getOrInsert('listeners', `PLAINTEXT://${ALL_INTERFACES}:${port}`)
   for (const name of LEGACY_ADDRESS) properties.delete(name)
 }
 

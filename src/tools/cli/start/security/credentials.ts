@@ -51,9 +51,7 @@ export async function prepareCredentials(
     directory && files.readFile(`${directory}/${name}`)?.toString()
   const generatedPasswords = new Map(parseProperties(readStored(PASSWORDS_FILE) ?? ''))
   const passwordOf = (user: string): string => {
-    const password = generatedPasswords.get(user) ?? newPassword()
-    generatedPasswords.set(user, password)
-    return password
+    return generatedPasswords.getOrInsertComputed(user, () => newPassword())
   }
   const fileUsers = usersFile === undefined ? [] : readUsers(usersFile, files)
   const given = Object.entries(args.users ?? {}).map(([name, password]) => [

@@ -70,8 +70,7 @@ interface BuildContext {
 function addNodes(parts: readonly Part[], context: BuildContext): void {
   const { nodes, owners, run, message, start } = context
   const containers = new Map<string, Node | undefined>([['', context.parent]])
-  const owned = owners.get(run) ?? new Int32Array(run.bytes.length)
-  owners.set(run, owned)
+  const owned = owners.getOrInsertComputed(run, () => new Int32Array(run.bytes.length))
 
   const add = (
     path: string,

@@ -143,7 +143,7 @@ function byTransaction(heldBack: readonly HeldBack[]): readonly (readonly HeldBa
   for (const each of heldBack) {
     const { by } = each
     const key = by === undefined || by.isHanging ? placeText(each) : `${by.producerId}`
-    partitions.set(key, [...(partitions.get(key) ?? []), each])
+    partitions.getOrInsert(key, []).push(each)
   }
   return [...partitions.values()]
 }

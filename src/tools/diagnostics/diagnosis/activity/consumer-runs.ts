@@ -158,8 +158,7 @@ function addClaims(run: ClientRun, claims: Map<string, Claim[]>, history: Histor
     }
   }
   for (const [name, time] of times) {
-    if (!claims.has(name)) claims.set(name, [])
-    claims.get(name)!.push({ run, ...time, matches: [] })
+    claims.getOrInsert(name, []).push({ run, ...time, matches: [] })
   }
 }
 

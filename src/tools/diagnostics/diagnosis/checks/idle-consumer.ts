@@ -181,8 +181,7 @@ function afterAllRecords(
     const rule = endRule(at)
     if (rule === undefined) continue
     const key = `${rule} ${groupId}`
-    if (!found.has(key)) found.set(key, { rule, all: [] })
-    found.get(key)!.all.push(at)
+    found.getOrInsert(key, { rule, all: [] }).all.push(at)
   }
   return [...found.values()].map(({ rule, all }) => {
     const { groupId } = all[0]!

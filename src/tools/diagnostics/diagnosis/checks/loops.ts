@@ -106,8 +106,9 @@ export function* findLoops<Place extends OwnedPartition>(
     if (offset < 0 || deliveries - rebalances < LOOP_DELIVERIES) continue
     if (offset !== committed && hasOtherSuspect(place, offset, places)) continue
     // A consumer can rewind all its partitions after a failure in one, as after an aborted transaction.
-    const recoveredMs = recoveries.get(member) ?? lastRecoveredMs(member, places, history)
-    recoveries.set(member, recoveredMs)
+    const recoveredMs = recoveries.getOrInsertComputed(member, () =>
+      lastRecoveredMs(member, places, history),
+    )
     if (deliveriesOf(offset, place, readers, recoveredMs) < LOOP_DELIVERIES) continue
     yield { place, offset, member, deliveries, reader: stuck ?? readers[0]! }
   }

@@ -66,7 +66,7 @@ export async function splitKeys(evidence: Evidence): Promise<readonly SubjectFin
       for (const { key, timestamp } of await latestKeys(place, evidence)) {
         if (partitionForKey(Buffer.from(key, 'latin1'), partitions.length) !== place.partition)
           misplacedAt = Math.max(misplacedAt, timestamp)
-        places.set(key, (places.get(key) ?? new Set<number>()).add(place.partition))
+        places.getOrInsertComputed(key, () => new Set()).add(place.partition)
       }
       await yieldToEventLoop()
     }

@@ -46,8 +46,7 @@ export class GroupTraffic {
     this.nowMs = nowMs
     for (const each of exchanges.filter(({ api }) => GROUP_APIS.has(api!))) {
       for (const groupId of each.groups) {
-        if (!this.#ofGroups.has(groupId)) this.#ofGroups.set(groupId, [])
-        this.#ofGroups.get(groupId)!.push(each)
+        this.#ofGroups.getOrInsert(groupId, []).push(each)
       }
     }
     const topics = new Map(

@@ -160,9 +160,8 @@ export class ProblemMonitor {
 
   #addSamples(groups: readonly GroupDetail[]): void {
     for (const group of groups.filter(({ groupId }) => this.#isDue(groupId))) {
-      const history = this.#lagHistories.get(group.groupId) ?? new LagHistory()
+      const history = this.#lagHistories.getOrInsertComputed(group.groupId, () => new LagHistory())
       history.add(group, this.#nowMs)
-      this.#lagHistories.set(group.groupId, history)
     }
   }
 

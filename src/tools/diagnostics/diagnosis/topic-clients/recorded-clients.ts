@@ -71,10 +71,9 @@ async function writersByTopic(
     for (const [nameOrId, { lastMs }] of connection.writes) {
       const topic = history.topicName(nameOrId)
       if (predatesTopic(history, topic, lastMs)) continue
-      const writers = byTopic.get(topic) ?? new Map<string, TopicWriter>()
+      const writers = byTopic.getOrInsertComputed(topic, () => new Map())
       const ageMs = Math.max(0, Math.round(nowMs - lastMs))
       if (ageMs < (writers.get(client)?.ageMs ?? Infinity)) writers.set(client, { client, ageMs })
-      byTopic.set(topic, writers)
     }
     await budget.spend(1 + connection.writes.size)
   }
@@ -90,8 +89,7 @@ async function readersByTopic(
     const { groupId: group = null, possibleGroups } = run
     const clients = [clientName(run.first)]
     for (const [topic, isActive] of fetchedTopics(run, history)) {
-      if (!byTopic.has(topic)) byTopic.set(topic, [])
-      byTopic.get(topic)!.push({ group, clients, possibleGroups, isActive })
+      byTopic.getOrInsert(topic, []).push({ group, clients, possibleGroups, isActive })
     }
     await budget.spend(1 + run.readers.length)
   }

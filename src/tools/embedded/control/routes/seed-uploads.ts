@@ -86,8 +86,7 @@ export class SeedUploads {
   /** @throws HttpError 404 or 413 */
   append(id: string, path: string, chunk: Buffer): void {
     const upload = this.#get(id)
-    if (!upload.files.has(path)) upload.files.set(path, [])
-    upload.files.get(path)!.push(chunk)
+    upload.files.getOrInsert(path, []).push(chunk)
     upload.bytes += chunk.length + path.length + CHUNK_OVERHEAD_BYTES
     this.#evict()
     if (this.#uploads.has(id)) return

@@ -82,7 +82,7 @@ export class CompletingTransactions implements TransientState {
 
   intercept(call: StrictCall, proceed: Proceed): Result {
     const { apiKey, peer } = call.context
-    if (!this.#peers.has(peer)) this.#peers.set(peer, ++this.#lastPeer)
+    this.#peers.getOrInsertComputed(peer, () => ++this.#lastPeer)
     switch (apiKey) {
       case ApiKey.ListOffsets:
         return mapResponse(proceed(), (real: ListOffsetsResponse) => this.#listOffsets(call, real))

@@ -99,8 +99,7 @@ const damagedError = (path: string, problem: string): TypeError =>
 function groupSeed({ offsets }: ClonedGroup): GroupSeed {
   const byTopic = new Map<string, Record<number, number>>()
   for (const { topic, partition, offset } of offsets) {
-    if (!byTopic.has(topic)) byTopic.set(topic, {})
-    byTopic.get(topic)![partition] = offset
+    byTopic.getOrInsert(topic, {})[partition] = offset
   }
   return { offsets: Object.fromEntries(byTopic) }
 }

@@ -92,8 +92,7 @@ class JsonSchemaConverter {
   }
 
   #idOf(schema: Schema): number {
-    if (!this.#ids.has(schema)) this.#ids.set(schema, this.#ids.size)
-    return this.#ids.get(schema)!
+    return this.#ids.getOrInsert(schema, this.#ids.size)
   }
 
   #build(all: readonly Schema[], decided: readonly string[]): Shape {

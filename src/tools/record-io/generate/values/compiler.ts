@@ -118,8 +118,7 @@ class ShapeCompiler {
   }
 
   compile(shape: Shape, naming: Naming): ValueGenerator {
-    const variants = this.#compiled.get(shape) ?? new Map<Meaning | string, ValueGenerator>()
-    this.#compiled.set(shape, variants)
+    const variants = this.#compiled.getOrInsertComputed(shape, () => new Map())
     const key =
       shape.kind === 'object' ? (shape.name ?? naming.name) : (naming.meaning ?? naming.name)
     const known = variants.get(key)

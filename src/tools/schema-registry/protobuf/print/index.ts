@@ -77,7 +77,7 @@ class Printer {
   }
 
   #body(message: DescriptorProto): string[] {
-    const members = groupedBy(message.field, oneofOf)
+    const members = Map.groupBy(message.field, oneofOf)
     return paragraphs([
       reservedFields(message, this.#isEdition),
       this.#optionLines(message),
@@ -122,7 +122,7 @@ class Printer {
 
   #extensions(fields: readonly FieldDescriptorProto[]): string[] {
     const { types } = this.#details
-    const extended = groupedBy(fields, (field) => types.get(field)?.[1] ?? field.extendee)
+    const extended = Map.groupBy(fields, (field) => types.get(field)?.[1] ?? field.extendee)
     return [...extended].flatMap(([extendee, own]) =>
       block(`extend ${extendee}`, this.#fields(own)),
     )
@@ -204,17 +204,6 @@ function importsOf(file: FileDescriptorProto): string[] {
     ...named(publicDependency).map(line('public ')),
     ...optionDependency.map(line('option ')),
   ]
-}
-
-function groupedBy<Item, Key>(items: readonly Item[], keyOf: (item: Item) => Key) {
-  const groups = new Map<Key, Item[]>()
-  for (const item of items) {
-    const key = keyOf(item)
-    const group = groups.get(key)
-    if (group) group.push(item)
-    else groups.set(key, [item])
-  }
-  return groups
 }
 
 const visibilityOf = ({ visibility }: DescriptorProto | EnumDescriptorProto): string => {

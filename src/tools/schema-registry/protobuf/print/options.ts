@@ -33,8 +33,7 @@ function fieldsOf(lines: Iterator<string>): Fields {
     if (text === '}') break
     const colon = text.startsWith('[') ? text.indexOf(']') + 1 : text.indexOf(':')
     const [name, value] = [text.slice(0, colon), text.slice(colon + 2)]
-    const values = fields.get(name) ?? []
-    fields.set(name, values)
+    const values = fields.getOrInsert(name, [])
     if (value === '{}') values.push(new Map())
     else values.push(value === '{' ? fieldsOf(lines) : value)
   }

@@ -48,7 +48,7 @@ function distinct(byDetector: readonly Iterable<ClientWarning>[]): readonly Clie
     const limit = found.size + MAX_WARNINGS_PER_DETECTOR
     for (const warning of warnings) {
       const key = `${warning.kind} ${warning.subject}`
-      if (!found.has(key)) found.set(key, warning)
+      found.getOrInsert(key, warning)
       if (found.size === limit) break
     }
   }
