@@ -484,13 +484,11 @@ class Pause {
 
   /** @returns a function that ends the pause */
   begin(): () => void {
-    let end = (): void => {}
-    this.#end = new Promise((resolve) => {
-      end = resolve
-    })
+    const { promise, resolve } = Promise.withResolvers<void>()
+    this.#end = promise
     return () => {
       this.#end = undefined
-      end()
+      resolve()
     }
   }
 }

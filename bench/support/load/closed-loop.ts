@@ -26,10 +26,7 @@ async function closedLoop(
   let requests = 0
   let isOver = false
   let busy = frames.length
-  let done: () => void = () => {}
-  const finished = new Promise<void>((resolve) => {
-    done = resolve
-  })
+  const { promise: finished, resolve: done } = Promise.withResolvers<void>()
   const connections: RawConnection[] = []
   const send = (index: number): void => {
     sentMs[index] = performance.now()

@@ -26,10 +26,7 @@ export async function followLoad(
   let requests = 0
   let bytes = 0
   let isOver = false
-  let done: () => void = () => {}
-  const finished = new Promise<void>((resolve) => {
-    done = resolve
-  })
+  const { promise: finished, resolve: done } = Promise.withResolvers<void>()
   const produce = (): void => {
     const mayBeSent = Math.min(
       ackedBatches + IN_FLIGHT,

@@ -33,10 +33,7 @@ export async function saturate(
   let isOver = false
   const connections: RawConnection[] = []
   let outstanding = 0
-  let drained: () => void = () => {}
-  const allCompleted = new Promise<void>((resolve) => {
-    drained = resolve
-  })
+  const { promise: allCompleted, resolve: drained } = Promise.withResolvers<void>()
   for (const [index, port] of ports.entries()) {
     const connection: RawConnection = await RawConnection.open(port, (size) => {
       outstanding--
@@ -158,10 +155,7 @@ export async function latencyLoad(
   const verifyStored = await trackEndOffsets(firstPartitions(port, topic))
   const latencies: number[] = []
   const sentNs: bigint[] = []
-  let done: () => void = () => {}
-  const finished = new Promise<void>((resolve) => {
-    done = resolve
-  })
+  const { promise: finished, resolve: done } = Promise.withResolvers<void>()
   let nextOffset = 0
   const consumer: RawConnection = await RawConnection.open(
     port,

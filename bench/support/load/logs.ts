@@ -21,10 +21,7 @@ async function sendAll(
   const verifyStored = await trackEndOffsets(firstPartitions(port, topic, partitions))
   let sent = 0
   let completed = 0
-  let done: () => void = () => {}
-  const finished = new Promise<void>((resolve) => {
-    done = resolve
-  })
+  const { promise: finished, resolve: done } = Promise.withResolvers<void>()
   const connection: RawConnection = await RawConnection.open(port, () => {
     if (++completed === count) done()
     else if (sent < count) connection.send(frameAt(sent++))
@@ -129,10 +126,7 @@ export async function scan(port: number, topic: string, records: number): Promis
   let requests = 0
   let bytes = 0
   let offset = 0
-  let done: () => void = () => {}
-  const finished = new Promise<void>((resolve) => {
-    done = resolve
-  })
+  const { promise: finished, resolve: done } = Promise.withResolvers<void>()
   const startedNs = process.hrtime.bigint()
   const connection: RawConnection = await RawConnection.open(
     port,

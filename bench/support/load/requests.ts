@@ -43,14 +43,9 @@ export async function call<V, I>(
 }
 
 async function callFrame(port: number, frame: Buffer): Promise<Buffer> {
-  let onResponse: (response: Buffer) => void = () => {}
-  let failed: (error: Error) => void = () => {}
-  const response = new Promise<Buffer>((resolve, reject) => {
-    onResponse = resolve
-    failed = reject
-  })
-  const connection = await RawConnection.open(port, (_, bytes) => onResponse(bytes), true)
-  connection.onDisconnect(() => failed(new Error('The broker closed the connection')))
+  const { promise: response, resolve, reject } = Promise.withResolvers<Buffer>()
+  const connection = await RawConnection.open(port, (_, bytes) => resolve(bytes), true)
+  connection.onDisconnect(() => reject(new Error('The broker closed the connection')))
   connection.send(frame)
   try {
     return await response

@@ -35,8 +35,8 @@ export class ClassicMember {
   assignment: Buffer
   /** Whether its first JoinGroup is still pending, so that it cannot send heartbeats yet. */
   isNew = false
-  #joining: Waiter<JoinResponse> | undefined
-  #syncing: Waiter<SyncResponse> | undefined
+  #joining: PromiseWithResolvers<JoinResponse> | undefined
+  #syncing: PromiseWithResolvers<SyncResponse> | undefined
 
   constructor(options: ClassicMemberOptions) {
     this.memberId = options.memberId
@@ -69,16 +69,16 @@ export class ClassicMember {
   /** Waits for the join to complete. An earlier pending request gets REBALANCE_IN_PROGRESS. */
   awaitJoin(): Promise<JoinResponse> {
     this.completeJoin(joinError(ErrorCode.REBALANCE_IN_PROGRESS, this.memberId))
-    const waiter = new Waiter<JoinResponse>()
+    const waiter = Promise.withResolvers<JoinResponse>()
     this.#joining = waiter
-    return waiter.response
+    return waiter.promise
   }
 
   awaitSync(): Promise<SyncResponse> {
     this.completeSync(syncError(ErrorCode.REBALANCE_IN_PROGRESS))
-    const waiter = new Waiter<SyncResponse>()
+    const waiter = Promise.withResolvers<SyncResponse>()
     this.#syncing = waiter
-    return waiter.response
+    return waiter.promise
   }
 
   /** @returns whether a request was pending */
@@ -132,22 +132,5 @@ export class ClassicMember {
           protocols[index]!.name === name && metadata.equals(protocols[index]!.metadata),
       )
     )
-  }
-}
-
-/** A pending request that another operation completes. */
-class Waiter<Response> {
-  readonly response: Promise<Response>
-  #resolve!: (response: Response) => void
-
-  constructor() {
-    this.response = new Promise((resolve) => {
-      this.#resolve = resolve
-    })
-  }
-
-  /** Only the first call has an effect. */
-  resolve(response: Response): void {
-    this.#resolve(response)
   }
 }

@@ -47,10 +47,7 @@ export async function start(given: StartArguments, onStarted: () => void): Promi
   )
   const { [NODE_VARIABLE]: node } = process.env
   const logger = node === undefined ? baseLogger : withFields(baseLogger, { node: Number(node) })
-  let fail: (exitCode: number) => void = () => {}
-  const failed = new Promise<number>((resolve) => {
-    fail = resolve
-  })
+  const { promise: failed, resolve: fail } = Promise.withResolvers<number>()
   const signals = new ServerSignals(logger)
   const orphaned = ownerEnded(args).then(() => {
     if (!signals.isReady) exitProcess(0)

@@ -21,10 +21,7 @@ const BROKER_CLIENT_ID = /^broker-\d+-/
 /** Delays clients that connect before the declared topics and seeds exist. */
 export class StartupGate implements RequestInterceptor {
   readonly isOrdering = true
-  #settle: (hasStarted: boolean) => void = () => {}
-  readonly #started = new Promise<boolean>((resolve) => {
-    this.#settle = resolve
-  })
+  readonly #started = Promise.withResolvers<boolean>()
 
   intercept(
     { context }: Exchange,
@@ -32,15 +29,15 @@ export class StartupGate implements RequestInterceptor {
   ): HandlerResponse<unknown> | Promise<HandlerResponse<unknown>> {
     const isHeld = HELD_APIS.has(context.apiKey) && !BROKER_CLIENT_ID.test(context.clientId ?? '')
     if (!isHeld) return proceed()
-    return this.#started.then((hasStarted) => (hasStarted ? proceed() : CLOSE_CONNECTION))
+    return this.#started.promise.then((hasStarted) => (hasStarted ? proceed() : CLOSE_CONNECTION))
   }
 
   open(): void {
-    this.#settle(true)
+    this.#started.resolve(true)
   }
 
   /** Disconnects the waiting clients, so that they leave no topics behind after a failed startup. */
   abort(): void {
-    this.#settle(false)
+    this.#started.resolve(false)
   }
 }
