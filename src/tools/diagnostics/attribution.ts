@@ -138,6 +138,6 @@ export function rivalsOf<C extends FetchingConnection>(connection: C, all: reado
       other !== connection &&
       other.clientId === clientId &&
       other.broker === broker &&
-      [...other.partitions].some((each) => partitions.has(each)),
+      !other.partitions.isDisjointFrom(partitions),
   )
 }

@@ -12,7 +12,7 @@ export async function importsOf(type: SchemaType, text: string): Promise<readonl
   if (type === 'JSON') return jsonImports(jsonOf(text))
   const names: AvroNames = { defined: new Set(), used: new Set() }
   collectAvroNames(jsonOf(text), '', names)
-  return [...names.used].filter((name) => !names.defined.has(name))
+  return [...names.used.difference(names.defined)]
 }
 
 /** Returns the full names of the types at the top level of an Avro schema. */

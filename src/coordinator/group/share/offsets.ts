@@ -137,7 +137,7 @@ export class ShareGroupOffsets {
     const initialized = new Map(
       [...state.initialized].filter(([topicId]) => !toDelete.has(topicId)),
     )
-    const deleting = new Set([...state.deleting, ...toDelete.keys()])
+    const deleting = state.deleting.union(toDelete)
     const records = [statePartitionsRecord(groupId, { ...state, initialized, deleting }, metadata)]
     return afterCommit(records, async () => {
       if (toDelete.size === 0) return respond(rejected)
@@ -203,7 +203,7 @@ export class ShareGroupOffsets {
       ...state,
       initializing: rest(state.initializing),
       initialized: rest(state.initialized),
-      deleting: new Set([...state.deleting].filter((topicId) => !topicIds.has(topicId))),
+      deleting: state.deleting.difference(topicIds),
     }
     const record = statePartitionsRecord(groupId, next, this.services.metadata)
     return { records: [record], response: undefined }

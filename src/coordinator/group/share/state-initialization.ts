@@ -59,7 +59,7 @@ export class StateInitialization {
     if (topics.size === 0) return []
     const state = group.statePartitions
     const initializing = union(state.initializing, topics)
-    const deleting = new Set([...state.deleting].filter((topicId) => !initializing.has(topicId)))
+    const deleting = state.deleting.difference(initializing)
     const next = { ...state, initializing, deleting }
     return [statePartitionsRecord(group.groupId, next, this.services.metadata)]
   }

@@ -158,7 +158,7 @@ export class BrokerContent {
    * @param reset the reset that tests expect between them, if any
    */
   revertTo(baseline: Baseline, reset: ResetOptions | undefined): void {
-    const added = [...this.#baseline.createdTopics].filter((n) => !baseline.createdTopics.has(n))
+    const added = [...this.#baseline.createdTopics.difference(baseline.createdTopics)]
     this.#discardedTopics = [...this.#discardedTopics, ...added]
     if (baseline.contents !== this.#baseline.contents) {
       this.#fingerprint = undefined

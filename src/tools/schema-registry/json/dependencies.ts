@@ -27,7 +27,7 @@ function checkRequired(reader: Schema, written: WriterConstraints): readonly Pro
         return NONE
       const path = `/${keyword}/${escapeName(name)}`
       if (before.length === 0) return problem('DEPENDENCY_ARRAY_ADDED', path)
-      const isExtended = new Set([...names, ...before]).size === new Set(names).size
+      const isExtended = new Set(names).isSupersetOf(new Set(before))
       return problem(isExtended ? 'DEPENDENCY_ARRAY_EXTENDED' : 'DEPENDENCY_ARRAY_CHANGED', path)
     }),
   )

@@ -41,7 +41,7 @@ export function withinTopics(
   note: (message: string) => void,
 ): ClonedGroup {
   const topics = new Set(offsets.map(({ topic }) => topic))
-  const others = listed([...topics].filter((topic) => !partitionCounts.has(topic)))
+  const others = listed([...topics.difference(partitionCounts)])
   const kept = offsets.filter(
     ({ topic, partition }) => partition < (partitionCounts.get(topic) ?? 0),
   )

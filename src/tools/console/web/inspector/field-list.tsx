@@ -27,11 +27,7 @@ export function FieldList({ tree, selected, hovered, onSelect, onHover }: FieldL
     if (selected === undefined) return
     const above = new Set<number>()
     for (let node = selected.parent; node !== undefined; node = node.parent) above.add(node.id)
-    setClosed((last) =>
-      [...above].some((each) => last.has(each))
-        ? new Set([...last].filter((each) => !above.has(each)))
-        : last,
-    )
+    setClosed((last) => (last.isDisjointFrom(above) ? last : last.difference(above)))
   }, [selected])
   const toggle = ({ id }: Node, close = !closed.has(id)) =>
     setClosed((last) => {

@@ -37,7 +37,7 @@ export function producerClauses(
   const writes = writesOf(run, context)
   const parts = [...writes].map(([topic, own]) => describeWrites(topic, own, context))
   const requested = new Set([...run.connections].flatMap(({ lookups }) => [...lookups.topics]))
-  const unwritten = [...requested].filter((topic) => !writes.has(topic))
+  const unwritten = [...requested.difference(writes)]
   // A consumer that shares its client also requests metadata.
   const isShared = [...run.connections].some(
     (each) => each.reads.length + each.lookups.groups.size > 0,
