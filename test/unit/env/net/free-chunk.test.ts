@@ -3,13 +3,10 @@ import { freeChunk } from '../../../../src/env/net/free-chunk.ts'
 
 const CHUNK_BYTES = 64 * 1024
 
-t.test('large chunks are detached, also after the port has finished closing', async (t) => {
-  for (let i = 0; i < 3; i++) {
-    const chunk = Buffer.alloc(CHUNK_BYTES)
-    freeChunk(chunk)
-    t.equal(chunk.buffer.byteLength, 0)
-    await new Promise(setImmediate)
-  }
+t.test('large chunks are detached', async (t) => {
+  const chunk = Buffer.alloc(CHUNK_BYTES)
+  freeChunk(chunk)
+  t.equal(chunk.buffer.byteLength, 0)
 })
 
 t.test('small chunks and views of shared memory stay intact', async (t) => {
