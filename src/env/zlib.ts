@@ -11,6 +11,9 @@ export {
   zstdDecompressSync,
 } from 'node:zlib'
 
+/** Computes an unsigned CRC-32 (ISO 3309, as in zip files), which continues from `previous`. */
+export const crc32: (bytes: Uint8Array, previous?: number) => number = zlib.crc32
+
 /** Computes an unsigned CRC-32C, which continues from `previous`. */
 type Crc32c = (bytes: Uint8Array, previous?: number) => number
 

@@ -1,3 +1,4 @@
+import portable from 'crc-32'
 import { Gunzip, type GzipOptions, gzipSync as gzip, Inflate } from 'fflate'
 import type * as Node from '../zlib.ts'
 import { unavailable } from './unavailable.ts'
@@ -11,6 +12,8 @@ const missing = unavailable('Streaming gzip for very large batches')
 export const createGzip: typeof Node.createGzip = missing
 export const createGunzip: typeof Node.createGunzip = missing
 export const nativeCrc32c: typeof Node.nativeCrc32c = undefined
+
+export const crc32: typeof Node.crc32 = (bytes, previous = 0) => portable.buf(bytes, previous) >>> 0
 
 export const gzipSync: typeof Node.gzipSync = (bytes, { level }) =>
   Buffer.from(gzip(bytes, { level: level < 0 ? DEFAULT_LEVEL : level, mtime: 0 } as GzipOptions))

@@ -1,7 +1,7 @@
+import { crc32 } from '../../env/zlib.ts'
 import { COMPRESSION_MASK, HEADER_SIZE, LOG_OVERHEAD, MAGIC_V2 } from '../records/batch.ts'
 import { decompress } from '../records/compression.ts'
 import { crc32c } from '../records/crc32c.ts'
-import { crc32 } from '../records/legacy/message.ts'
 import { TooLargeError } from '../records/record-error.ts'
 import { MAX_ANALYZED_BYTES } from './mistake.ts'
 import { integerBytes, Trial, uvarintBytes } from './trial.ts'

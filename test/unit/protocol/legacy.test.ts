@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { gzipSync } from 'node:zlib'
 import { t } from '#tap'
+import { crc32 } from '../../../src/env/zlib.ts'
 import { ErrorCode } from '../../../src/protocol/errors.ts'
 import {
   batchesOf,
@@ -16,7 +17,7 @@ import {
   timestampType,
 } from '../../../src/protocol/records/index.ts'
 import type { LegacyMagic } from '../../../src/protocol/records/legacy/message.ts'
-import { crc32, isPlain, type LegacyMessage } from '../../../src/protocol/records/legacy/message.ts'
+import { isPlain, type LegacyMessage } from '../../../src/protocol/records/legacy/message.ts'
 import {
   messagesOf,
   unwrapMessages,

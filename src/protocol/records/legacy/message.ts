@@ -1,4 +1,4 @@
-import portable from 'crc-32'
+import { crc32 } from '../../../env/zlib.ts'
 import { readInt64, writeInt64 } from '../../big-endian.ts'
 import { COMPRESSION_MASK, CompressionType, TIMESTAMP_TYPE_MASK, TimestampType } from '../batch.ts'
 import { corrupt } from '../record-error.ts'
@@ -171,13 +171,4 @@ function writeNullable(target: Buffer, at: number, bytes: Buffer | null): number
 /** Whether the message is uncompressed, and so not a wrapper. */
 export function isPlain({ compression }: LegacyMessage): boolean {
   return compression === CompressionType.NONE
-}
-
-/**
- * Computes the unsigned CRC-32 (ISO 3309, as in zip files).
- *
- * @param previous the checksum of the preceding bytes, when computing incrementally
- */
-export function crc32(bytes: Buffer, previous = 0): number {
-  return portable.buf(bytes, previous) >>> 0
 }

@@ -1,6 +1,7 @@
+import { crc32 } from '../../../env/zlib.ts'
 import { COMPRESSION_MASK, TIMESTAMP_TYPE_MASK } from '../../../protocol/records/batch.ts'
 import { COMPRESSION_NAMES } from '../../../protocol/records/compression.ts'
-import { crc32, LOG_OVERHEAD, MIN_MESSAGE_SIZE } from '../../../protocol/records/legacy/message.ts'
+import { LOG_OVERHEAD, MIN_MESSAGE_SIZE } from '../../../protocol/records/legacy/message.ts'
 import { type AnnotatingReader, LIMIT_REASON } from './annotating-reader.ts'
 import type { Content } from './content.ts'
 import { recordContents } from './internal-topics.ts'

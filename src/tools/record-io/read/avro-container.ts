@@ -1,6 +1,5 @@
-import CRC32 from 'crc-32'
 import { yieldToEventLoop } from '../../../env/time/scheduler.ts'
-import { inflateRawSync } from '../../../env/zlib.ts'
+import { crc32, inflateRawSync } from '../../../env/zlib.ts'
 import { CompressionType, decompress } from '../../../protocol/records/index.ts'
 import { TooLargeError } from '../../../protocol/records/record-error.ts'
 import { exceedsMaxOutput } from '../../../protocol/records/zlib-stream.ts'
@@ -200,7 +199,7 @@ async function readMetadata(input: ByteReader): Promise<Map<string, string>> {
 
 function checkedSnappy(block: Buffer, maxBytes: number): Buffer {
   const data = decompress(CompressionType.SNAPPY, block.subarray(0, -4), maxBytes)
-  if (CRC32.buf(data) === block.readInt32BE(block.length - 4)) return data
+  if (crc32(data) === block.readUInt32BE(block.length - 4)) return data
   throw new Error('the block has an invalid checksum')
 }
 

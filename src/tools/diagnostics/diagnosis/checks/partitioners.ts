@@ -1,7 +1,7 @@
 import { yieldToEventLoop } from '../../../../env/time/scheduler.ts'
+import { crc32 } from '../../../../env/zlib.ts'
 import { KafkaError } from '../../../../protocol/errors.ts'
 import { batchesOf, isControl, recordsOf } from '../../../../protocol/records/index.ts'
-import { crc32 } from '../../../../protocol/records/legacy/message.ts'
 import { listed } from '../../../../util/format.ts'
 import { fetchPartition } from '../../../cluster-client/consumer/fetch.ts'
 import { partitionForKey } from '../../../cluster-client/partitioner.ts'
@@ -41,7 +41,7 @@ interface SampledKey {
 
 /** The default hash functions that differ from Java's. */
 const OTHER_HASHES: Readonly<Record<string, (key: Buffer) => number>> = {
-  'CRC-32 (librdkafka)': (key) => crc32(key) >>> 0,
+  'CRC-32 (librdkafka)': (key) => crc32(key),
   'FNV-1a (Sarama, kafka-go)': (key) =>
     Math.abs(key.reduce((hash, byte) => Math.imul(hash ^ byte, 0x01000193), 0x811c9dc5 | 0)),
 }
