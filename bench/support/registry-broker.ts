@@ -70,8 +70,7 @@ export class RegistryBroker {
     })
     sent.end(typeof body === 'object' ? JSON.stringify(body) : body)
     const [response] = await once(sent, 'response')
-    const pieces: Buffer[] = []
-    for await (const piece of response) pieces.push(piece)
+    const pieces = await Array.fromAsync<Buffer>(response)
     return { status: response.statusCode, text: Buffer.concat(pieces).toString() }
   }
 

@@ -14,7 +14,6 @@ export async function httpGet(
   const response = await new Promise<IncomingMessage>((resolve, reject) => {
     get(url, { headers, signal, agent: false }, resolve).on('error', reject)
   })
-  const chunks: Buffer[] = []
-  for await (const chunk of response) chunks.push(chunk)
+  const chunks = await Array.fromAsync<Buffer>(response)
   return { status: response.statusCode!, body: Buffer.concat(chunks).toString() }
 }

@@ -9,9 +9,9 @@
 //   that can close.
 
 import { spawnSync } from 'node:child_process'
-import { closeSync, constants as fileConstants, openSync } from 'node:fs'
-import { constants } from 'node:os'
+import { closeSync, constants, openSync } from 'node:fs'
 import { isatty } from 'node:tty'
+import { convertProcessSignalToExitCode } from 'node:util'
 import type { Logger } from '../logger.ts'
 import { memoryInUse } from '../net/host.ts'
 import { monotonicMs, setImmediate, setTimeout } from '../time/machine-time.ts'
@@ -84,7 +84,7 @@ export function childIgnoresHangup(): boolean {
 
 function hasControllingTerminal(): boolean {
   try {
-    closeSync(openSync('/dev/tty', fileConstants.O_RDONLY | fileConstants.O_NONBLOCK))
+    closeSync(openSync('/dev/tty', constants.O_RDONLY | constants.O_NONBLOCK))
     return true
   } catch {
     return false
@@ -100,7 +100,7 @@ export function onStopSignal(listener: StopListener): () => void {
   handle(STOP_SIGNALS)
   stopListeners.add(listener)
   // A command can have several steps, each with a listener.
-  if (stopSignal !== undefined) listener(exitCodeOf(stopSignal))
+  if (stopSignal !== undefined) listener(convertProcessSignalToExitCode(stopSignal))
   return () => stopListeners.delete(listener)
 }
 
@@ -168,7 +168,7 @@ function stop(signal: NodeJS.Signals): void {
   if (isSecond && monotonicMs() - stopMs! <= SAME_SIGNAL_MS) return
   stopSignal = signal
   stopMs = monotonicMs()
-  const exitCode = exitCodeOf(signal)
+  const exitCode = convertProcessSignalToExitCode(signal)
   if (isSecond || stopListeners.size === 0) exitProcess(exitCode)
   // The signal may also have ended the terminal, or the reader of a pipe.
   process.stderr.on('error', () => {})
@@ -194,7 +194,7 @@ export function exitProcess(status: ExitStatus): never {
   if (typeof end !== 'number' && HAS_SIGNALS && RAISED_SIGNALS.includes(end)) raise(end)
   // Node would fail to reset a terminal that has closed, and dump core.
   for (const descriptor of terminals) if (!isatty(descriptor)) closeSync(descriptor)
-  process.exit(typeof end === 'number' ? end : exitCodeOf(end))
+  process.exit(typeof end === 'number' ? end : convertProcessSignalToExitCode(end))
 }
 
 /** Returns only in process 1, which a signal without a handler does not affect. */
@@ -205,5 +205,3 @@ function raise(signal: NodeJS.Signals): void {
   process.removeAllListeners(signal)
   process.kill(process.pid, signal)
 }
-
-const exitCodeOf = (signal: NodeJS.Signals): number => 128 + constants.signals[signal]

@@ -5,7 +5,6 @@ import {
   type ImageTopic,
   mapSlices,
   type ResourceConfigs,
-  type Slices,
 } from './image.ts'
 
 /**
@@ -41,13 +40,7 @@ export class BrokerSnapshot implements Image {
 
 /** Reads an image's records into memory. */
 export async function toSnapshot(image: Image): Promise<BrokerSnapshot> {
-  return new BrokerSnapshot(await mapSlices(image, readAll))
-}
-
-async function readAll(slices: Slices): Promise<readonly Buffer[]> {
-  const all: Buffer[] = []
-  for await (const slice of slices) all.push(slice)
-  return all
+  return new BrokerSnapshot(await mapSlices(image, (slices) => Array.fromAsync(slices)))
 }
 
 /**

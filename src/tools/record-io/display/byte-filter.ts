@@ -86,7 +86,7 @@ function textCondition(condition: Condition): ByteCondition | undefined {
   if ((operator !== 'is' && operator !== 'contains') || comparesWithNull(condition))
     return undefined
   // Invalid UTF-8 is read as U+FFFD, and half a surrogate pair has no bytes.
-  if (text === '' || /[\ufffd\p{Surrogate}]/u.test(text)) return undefined
+  if (text === '' || text.includes('\ufffd') || !text.isWellFormed()) return undefined
   const binary = binaryBytes(text)
   return [searchText(text), searchEscapeOf(text), ...(binary ? [searchText(binary)] : [])]
 }
@@ -97,7 +97,7 @@ function searchEscapeOf(wanted: string): Search {
   for (const unit of new Set(wanted.split(''))) {
     escapes.add(unicodeEscape(unit).slice(1))
     const quoted = JSON.stringify(unit)
-    if (unit === '/' || quoted.length === 4) escapes.add(literal(quoted.at(-2)!))
+    if (unit === '/' || quoted.length === 4) escapes.add(RegExp.escape(quoted.at(-2)!))
   }
   const pattern = new RegExp(`\\\\(?:${[...escapes].join('|')})`, 'gi')
   return (text, from) => {
@@ -119,7 +119,7 @@ function fieldCondition(
   const last = lastName(condition.name ?? '')
   if (condition.operator === 'is not' || condition.operator === 'is null') return undefined
   if (!last || !PLAIN_NAME.test(last.name)) return undefined
-  const name = `"${literal(last.name)}"${SPACE}:`
+  const name = `"${RegExp.escape(last.name)}"${SPACE}:`
   const member = new RegExp(name + SPACE, 'g')
   const unequal = unequalPattern(condition)
   const undecided = unequal ? new RegExp(`${name}(?!${SPACE}${unequal})${SPACE}`, 'g') : member
@@ -141,15 +141,15 @@ function fieldCondition(
   return [searchMember, searchAsciiEscape]
 }
 
-const literal = (text: string): string => text.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&')
-
 /** Returns a pattern for the usual values that fail a test of equality, which then need no call of the probe. */
 function unequalPattern(condition: Condition): string | undefined {
   const { operator, text = '' } = condition
   if (operator !== 'is') return undefined
-  if (operandOf(condition).isPlainText) return `(?!"${literal(text)}")${PLAIN_STRING.source}`
+  if (operandOf(condition).isPlainText) return `(?!"${RegExp.escape(text)}")${PLAIN_STRING.source}`
   const isShortest = new RegExp(`^${SHORTEST_NUMBER}$`).test(text) && Number(text) !== 0
-  return isShortest ? `(?!${literal(text)}${NUMBER_END})${SHORTEST_NUMBER}${NUMBER_END}` : undefined
+  return isShortest
+    ? `(?!${RegExp.escape(text)}${NUMBER_END})${SHORTEST_NUMBER}${NUMBER_END}`
+    : undefined
 }
 
 /** Finds an escape from `\u0000` to `\u007f`. */

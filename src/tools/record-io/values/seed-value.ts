@@ -57,7 +57,7 @@ export function jsonTextOf(at: string, value: SeedValue | undefined, negativeZer
 
 /** @throws TypeError if UTF-8 cannot represent the text */
 export function wellFormed(at: string, text: string): string {
-  if (!/\p{Cs}/u.test(text)) return text
+  if (text.isWellFormed()) return text
   throw invalidKey(at, 'has an unpaired surrogate, which UTF-8 cannot represent')
 }
 

@@ -44,7 +44,7 @@ export class BinaryWriter {
   /** Returns false for an unpaired surrogate, which UTF-8 cannot represent. */
   string(text: string): boolean {
     if (text.length <= MAX_SHORT_LENGTH && this.#ascii(text)) return true
-    return !/\p{Cs}/u.test(text) && this.sized(Buffer.from(text))
+    return text.isWellFormed() && this.sized(Buffer.from(text))
   }
 
   /** Writes nothing and returns false, unless the text is ASCII. */
