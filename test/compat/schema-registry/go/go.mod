@@ -7,8 +7,8 @@ require (
 	github.com/confluentinc/confluent-avro-go/v2 v2.32.0
 	github.com/confluentinc/confluent-kafka-go/v2 v2.16.1
 	github.com/twmb/franz-go v1.22.6
-	github.com/twmb/franz-go/pkg/sr v1.9.0
-	google.golang.org/protobuf v1.36.10
+	github.com/twmb/franz-go/pkg/sr v1.10.1
+	google.golang.org/protobuf v1.36.12
 )
 
 require (
