@@ -15,7 +15,7 @@
     <profile>
       <id>boot3</id>
       <properties>
-        <spring-boot.version>3.5.11</spring-boot.version>
+        <spring-boot.version>3.5.16</spring-boot.version>
         <spring-boot.starter>spring-boot-starter</spring-boot.starter>
       </properties>
     </profile>
