@@ -10,7 +10,6 @@ import {
   optionHelp,
 } from '../../src/tools/cli/parsing/parser.ts'
 import { COMMAND_NAMES, loadDefinition } from '../../src/tools/cli/program.ts'
-import { groupBy } from '../../src/util/group-by.ts'
 
 const SECTION = /^(<!-- begin (commands|common options): (.+) -->\n)[\s\S]*?^(<!-- end -->)$/gm
 /** Quoted text, an option, or a word with a character that Markdown or a reader could misread. */
@@ -52,7 +51,7 @@ function optionTable(forms: readonly CommandSyntax[]): string {
       .map(([name, option]) => ({ words, cells: optionCells(name, option) })),
   )
   if (uses.length === 0) return ''
-  const options = [...groupBy(uses, ({ cells }) => cells.join()).values()]
+  const options = [...Map.groupBy(uses, ({ cells }) => cells.join()).values()]
   if (options.every((same) => same.length === forms.length)) {
     return `\n${table(
       ['option', 'description'],
