@@ -7,11 +7,11 @@ import { COVERAGE, COVERAGE_DATA, reportCoverage } from './test/coverage.ts'
 import { assignProcesses, type TestProcess } from './test/processes.ts'
 import { addCounts, formatCounts, noCounts } from './test/results.ts'
 import { type RunOptions, runProcess } from './test/run-process.ts'
-import { runQueue } from './test/schedule.ts'
+import { Scheduler } from './test/schedule.ts'
 import { selectFiles, TENTHS, tenthOfDate } from './test/selection.ts'
 import { buildForTests } from './test/test-build.ts'
 import { listTestPaths, readTestFile, type TestFile } from './test/test-file.ts'
-import { environmentFor, missingTool } from './test/tools.ts'
+import { environmentFor, isInstalled, missingTool } from './test/tools.ts'
 
 /** Many short processes share few cores, so V8's background threads cost more than they save. */
 const SHORT_LIVED = [
@@ -105,24 +105,6 @@ if (tenth !== undefined) {
 }
 const totals = noCounts()
 
-/** Returns the processes that have their tools. Without --install, the files of the others are skipped. */
-async function withTools(processes: readonly TestProcess[]): Promise<TestProcess[]> {
-  const ready: TestProcess[] = []
-  for (const each of processes) {
-    const missing = await missingTool(each.tools, mayInstall)
-    if (missing === undefined) {
-      ready.push(each)
-    } else if (mayInstall) {
-      console.log(`not ok ${each.label}: failed to install ${missing}`)
-      totals.failed++
-    } else {
-      console.log(`# skip ${each.label}: ${missing} is missing. To install it, add --install`)
-      totals.skipped++
-    }
-  }
-  return ready
-}
-
 function optionsFor({ tools, paths }: TestProcess): RunOptions {
   const isLong = flags.soak || paths.some((path) => path.endsWith('.soak.test.ts'))
   // Coverage needs V8 to compile each function itself.
@@ -139,13 +121,13 @@ function optionsFor({ tools, paths }: TestProcess): RunOptions {
 for (const folder of ['build/package', 'build/release', ...(flags.coverage ? [COVERAGE] : [])]) {
   rmSync(folder, { recursive: true, force: true })
 }
-const [queue] = await Promise.all([withTools(assignProcesses(files)), buildForTests()])
-console.log(`# Build and tools: ${Math.round(process.uptime())} s`)
+await buildForTests()
 
+const scheduler = new Scheduler(jobs ?? CAPACITY)
 const running = new Set<string>()
 const progress = setInterval(() => {
   const seconds = Math.round(process.uptime())
-  console.log(`# ${seconds} s: running ${[...running].join(', ')}; ${queue.length} queued`)
+  console.log(`# ${seconds} s: running ${[...running].join(', ')}; ${scheduler.waiting} waiting`)
 }, PROGRESS_MS)
 
 async function runAndReport(tests: TestProcess): Promise<void> {
@@ -156,7 +138,33 @@ async function runAndReport(tests: TestProcess): Promise<void> {
   const times = `${Math.round(wallSeconds)} s, ${Math.round(cpuSeconds)} s CPU`
   console.log(`# ${tests.label}: ${formatCounts(counts)}, ${times}`)
 }
-await runQueue(queue, jobs ?? CAPACITY, runAndReport, ({ weight }) => (jobs ? 1 : weight))
+
+const runs: Promise<void>[] = []
+
+function schedule(tests: TestProcess): void {
+  runs.push(scheduler.run(jobs === undefined ? tests.weight : 1, () => runAndReport(tests)))
+}
+
+async function installAndSchedule(tests: TestProcess): Promise<void> {
+  const missing = await missingTool(tests.tools, mayInstall)
+  if (missing === undefined) {
+    schedule(tests)
+  } else if (mayInstall) {
+    console.log(`not ok ${tests.label}: failed to install ${missing}`)
+    totals.failed++
+  } else {
+    console.log(`# skip ${tests.label}: ${missing} is missing. To install it, add --install`)
+    totals.skipped++
+  }
+}
+
+const { ready = [], lacking = [] } = Object.groupBy(assignProcesses(files), ({ tools }) =>
+  tools.every(isInstalled) ? 'ready' : 'lacking',
+)
+for (const tests of ready) schedule(tests)
+// An installation can take minutes, so the other tests run meanwhile.
+for (const tests of lacking) await installAndSchedule(tests)
+await Promise.all(runs)
 clearInterval(progress)
 
 if (flags.coverage) reportCoverage()

@@ -6,7 +6,7 @@ import { type Test, t } from '#tap'
 import { assignProcesses } from '../scripts/test/processes.ts'
 import { addCounts, formatCounts, noCounts } from '../scripts/test/results.ts'
 import { type RunOptions, runProcess } from '../scripts/test/run-process.ts'
-import { runQueue } from '../scripts/test/schedule.ts'
+import { Scheduler } from '../scripts/test/schedule.ts'
 import { selectFiles, tenthOfDate } from '../scripts/test/selection.ts'
 import { listTestPaths, parseTestFile, readTestFile } from '../scripts/test/test-file.ts'
 import { environmentFor } from '../scripts/test/tools.ts'
@@ -301,7 +301,7 @@ t.test('the command rejects a tenth that does not exist', async (t) => {
 })
 
 t.test('processes run concurrently only up to a total weight', async (t) => {
-  const weights: Record<string, number> = { huge: 9, heavy1: 2, heavy2: 2, light1: 1, light2: 1 }
+  const weights = { light1: 1, huge: 9, light2: 1, heavy1: 2, heavy2: 2, light3: 1 }
   const running = new Set<string>()
   const atStarts: string[] = []
   const run = async (name: string) => {
@@ -309,7 +309,10 @@ t.test('processes run concurrently only up to a total weight', async (t) => {
     await new Promise(setImmediate)
     running.delete(name)
   }
-  await runQueue(Object.keys(weights), 3, run, (name: string) => weights[name]!)
-  t.strictSame(atStarts, ['huge', 'heavy1', 'heavy1 light1', 'light1 heavy2', 'heavy2 light2'])
+  const scheduler = new Scheduler(3)
+  await Promise.all(
+    Object.entries(weights).map(([name, weight]) => scheduler.run(weight, () => run(name))),
+  )
+  t.strictSame(atStarts, ['light1', 'huge', 'heavy1', 'heavy2', 'heavy2 light2', 'light2 light3'])
   t.equal(running.size, 0)
 })

@@ -44,6 +44,6 @@ export function assignProcesses(files: readonly TestFile[]): TestProcess[] {
     if (!shared.has(path))
       processes.push({ label: path, paths: [path], tools, weight, timeoutSeconds })
   }
-  // Light processes would keep taking the capacity that heavy ones need, and a long one must not start last.
+  // A long process must not start last.
   return processes.sort((a, b) => b.weight - a.weight || b.timeoutSeconds - a.timeoutSeconds)
 }

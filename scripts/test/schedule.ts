@@ -1,28 +1,46 @@
+interface Job {
+  readonly weight: number
+  readonly start: () => void
+}
+
 /**
- * Removes the items from `queue` and runs them, with a total weight of at most `capacity`. The first
- * item that fits starts next. An item that exceeds the capacity runs alone.
+ * Runs jobs with a total weight of at most its capacity. The heaviest waiting job starts next, because light ones
+ * would keep taking the capacity that it needs. A job that exceeds the capacity runs alone.
  */
-export async function runQueue<Item>(
-  queue: Item[],
-  capacity: number,
-  run: (item: Item) => Promise<void>,
-  weightOf: (item: Item) => number,
-): Promise<void> {
-  const running = new Set<Promise<void>>()
-  let load = 0
-  while (queue.length > 0) {
-    const index = queue.findIndex((item) => running.size === 0 || load + weightOf(item) <= capacity)
-    if (index === -1) {
-      await Promise.race(running)
-      continue
-    }
-    const item = queue.splice(index, 1)[0]!
-    load += weightOf(item)
-    const finished: Promise<void> = run(item).then(() => {
-      load -= weightOf(item)
-      running.delete(finished)
-    })
-    running.add(finished)
+export class Scheduler {
+  readonly #capacity: number
+  readonly #waiting: Job[] = []
+  #load = 0
+
+  constructor(capacity: number) {
+    this.#capacity = capacity
   }
-  await Promise.all(running)
+
+  get waiting(): number {
+    return this.#waiting.length
+  }
+
+  async run(weight: number, job: () => Promise<void>): Promise<void> {
+    const { promise: started, resolve: start } = Promise.withResolvers<void>()
+    this.#waiting.push({ weight, start })
+    this.#waiting.sort((a, b) => b.weight - a.weight)
+    this.#startJobs()
+    await started
+    try {
+      await job()
+    } finally {
+      this.#load -= weight
+      this.#startJobs()
+    }
+  }
+
+  #startJobs(): void {
+    while (this.#waiting.length > 0) {
+      const { weight, start } = this.#waiting[0]!
+      if (this.#load > 0 && this.#load + weight > this.#capacity) return
+      this.#waiting.shift()
+      this.#load += weight
+      start()
+    }
+  }
 }
