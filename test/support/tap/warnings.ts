@@ -3,6 +3,9 @@ import type { Test } from 'tap'
 
 /** The start of a warning that the library or a command writes to stderr itself. */
 const PRINTED = /^(SamsaWarning|samsa: warning): /
+/** The progress of a command in this process. It appears only if the machine is slow, so it is dropped. */
+const PROGRESS =
+  /^((checked|exported|generated|imported) \d+( of \d+)? records|copied .* of about )/
 /** kafkajs 2.2 sets timers with negative delays. */
 const KAFKAJS_TIMER = 'TimeoutNegativeWarning'
 
@@ -56,8 +59,9 @@ export function failOnWarnings(root: Test): void {
 
   const { write } = process.stderr
   process.stderr.write = function (this: typeof process.stderr, chunk, ...rest: never[]) {
-    if (typeof chunk !== 'string' || !PRINTED.test(chunk)) return write.call(this, chunk, ...rest)
-    onWarning(chunk.replace(PRINTED, '').trimEnd())
+    const text = typeof chunk === 'string' ? chunk : ''
+    if (PRINTED.test(text)) onWarning(text.replace(PRINTED, '').trimEnd())
+    else if (!PROGRESS.test(text)) return write.call(this, chunk, ...rest)
     return true
   }
 }
