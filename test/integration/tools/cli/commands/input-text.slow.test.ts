@@ -163,6 +163,8 @@ t.test('Ctrl-C reports the produced lines while stdin is open', async (t) => {
     },
   })
   await until(() => isWaiting, 'the second read')
+  // The command reads ahead, so the second read can precede the first write.
+  await broker.waitForMessages(topic, 2)
   for (const listener of listeners) listener(130)
   const { exitCode, stderr } = await running
   t.equal(exitCode, 130)
