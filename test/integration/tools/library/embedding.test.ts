@@ -170,15 +170,20 @@ t.test('close releases everything, even with requests held by a fault', async (t
   for (let cycle = 0; cycle < 5; cycle++) {
     const broker = await startBroker(cycle % 2 === 0 ? {} : { clock: 'virtual' })
     const client = WireClient.to(broker.bootstrapServers)
-    broker.faults.delay('ApiVersions', 3_600_000)
+    const delayedClient = WireClient.to(broker.bootstrapServers)
+    const delay = broker.faults.delay('ApiVersions', 3_600_000)
+    const delayed = delayedClient.send(ApiKey.ApiVersions, 0, {})
+    await delay.waitForHits()
     const drop = broker.faults.drop('Metadata')
     const response = client.send(ApiKey.Metadata, 9, metadataBody([]))
     await drop.waitForHits()
     const waiting = t.rejects(broker.waitForMessages('none', 1), /The broker was closed/)
     await broker.close()
     t.match(await response, { kind: 'closed' })
+    t.match(await delayed, { kind: 'closed' })
     await waiting
     client.close()
+    delayedClient.close()
   }
   const isAsBefore = () =>
     process.getActiveResourcesInfo().sort().join() === before.join() ? true : undefined
