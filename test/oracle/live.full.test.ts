@@ -9,6 +9,7 @@ import { scripts, scriptsNamed } from './scripts/index.ts'
 import { assertSameResponses } from './support/assert-responses.ts'
 import { apacheKafka, samsa } from './support/brokers.ts'
 import { differencesOf } from './support/difference.ts'
+import { expectWarningsOf } from './support/recording-tests.ts'
 import { readDeviations, readRecording } from './support/recordings.ts'
 import type { Script } from './support/script.ts'
 
@@ -35,6 +36,7 @@ const selected = ciOrSoak(scriptsNamed(['api-versions', 'produce', 'transactions
 for (const script of selected) {
   t.test(script.name, { skip: missing && `needs ${missing}` }, async (t) => {
     const { exchanges, changed } = await runOnApacheKafka(script)
+    expectWarningsOf(t, script)
     assertSameResponses(t, await samsa(script), exchanges, await readDeviations(script.name))
     t.strictSame(changed, [], 'the recording is up to date (record.ts regenerates it)')
   })
