@@ -1,5 +1,6 @@
 import type { Test } from '#tap'
 import { runCommand } from '../../src/tools/cli/run.ts'
+import { WITHOUT_NOTES } from './stderr.ts'
 import { temporaryDirectory } from './teardown.ts'
 
 /** Runs samsa commands in this process, with `--json` and a temporary state directory. */
@@ -8,6 +9,7 @@ export function commandLine(t: Test) {
   const environment = { XDG_STATE_HOME: directory, TMPDIR: directory }
   const exitCodes: number[] = []
   const streams = {
+    ...WITHOUT_NOTES,
     notify: () => {},
     setExitCode: (code: number) => void exitCodes.push(code),
   }

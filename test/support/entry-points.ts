@@ -1,4 +1,5 @@
 // Loads a data file through each entry point, and follows the advice of a refusal as a user would.
+import { deepStrictEqual } from 'node:assert'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { silentLogger } from '../../src/env/logger.ts'
@@ -6,6 +7,7 @@ import { startBroker, type TopicSeed } from '../../src/index.ts'
 import { runCommand } from '../../src/tools/cli/run.ts'
 import type { CheckedFile, FileResult } from '../../src/tools/console/topics/import-route.ts'
 import { flagOf, type RowOptions } from '../../src/tools/record-io/read/row-options.ts'
+import { collectStderr } from './stderr.ts'
 import { type Teardown, temporaryDirectory } from './teardown.ts'
 
 /** The topic that receives all records. */
@@ -81,7 +83,10 @@ export async function startEntryPoints(t: Teardown) {
     if (!args.includes(bootstrap[1]!) && !args.includes(control[1]!))
       throw new Error(`the command does not name the broker: ${name} ${args.join(' ')}`)
     const notify = (line: string): void => void (/warning/.test(line) && warnings.push(line))
-    const running = runCommand(name!, args, {}, undefined, { notify, printStderr: notify })
+    const stderr: string[] = []
+    const running = collectStderr(stderr, () =>
+      runCommand(name!, args, {}, undefined, { notify, printStderr: notify }),
+    ).then(() => assertPrinted(stderr, name === 'seed' ? warnings : []))
     return outcomeOf(running, (message) => [
       ...[...message.matchAll(/run: samsa (.*)/g)].map((found) => () => samsa(wordsOf(found[1]!))),
       ...[...message.matchAll(/, add (--[\w-]+(?: [\w-]+)?)/g)].map(
@@ -146,6 +151,13 @@ export async function startEntryPoints(t: Teardown) {
   const produce: EntryPoint = (file) =>
     samsa(['produce', TOPIC, '--file', pathOf(file), ...bootstrap, ...flagsOf(file)])
   return { broker, save, samsa, withOptions, withoutOptions, produce }
+}
+
+/** Throws unless a command has printed exactly the broker's warnings. Each has its own name for the file. */
+function assertPrinted(stderr: readonly string[], logged: readonly string[]): void {
+  const withoutSource = (warning: string): string => warning.split(': ').at(-1)!
+  const printed = stderr.filter((line) => /warning/i.test(line))
+  deepStrictEqual(printed.map(withoutSource), logged.map(withoutSource))
 }
 
 /** Returns the topic of each suggested seed, or else each suggested change of a topic. */

@@ -1,5 +1,5 @@
 import kafkajs from 'kafkajs'
-import { type Test, t } from '#tap'
+import { expectWarning, type Test, t } from '#tap'
 import { startBroker } from '../../../src/index.ts'
 import { runCommand } from '../../../src/tools/cli/run.ts'
 import { assertMatch } from '../../support/assert-match.ts'
@@ -37,6 +37,7 @@ t.test('a full memory store applies retention and keeps accepting records', asyn
 })
 
 t.test('without retention, it rejects writes and serves reads until space is freed', async (t) => {
+  expectWarning(t, /^The in-memory store is full \(8388608 bytes\)/)
   const { broker, admin, produce } = await start(t)
   await admin.createTopics({ topics: [{ topic: 'full' }] })
   await t.rejects(produce('full', 60), /Disk error/)

@@ -208,6 +208,8 @@ t.test('faults and the journal distinguish brokers', async (t) => {
   t.equal(here.hits, 1)
   const entry = await cluster.waitForRequest('Produce', ({ errors }) => errors.length > 0)
   t.equal(entry.broker, nodeId)
+  t.equal(elsewhere.hits, 0)
+  await elsewhere.stop()
 })
 
 t.test('waitForInSync does not trust the old metadata of a broker that has returned', async (t) => {

@@ -184,6 +184,7 @@ t.test('faults select share groups by group, topic and client', async (t) => {
     others.map(({ hits }) => hits),
     [0, 0],
   )
+  for (const fault of others) await fault.stop()
   const bad = broker.faults.corrupt('jobs').once()
   const other = new ShareMember(fixture.client('two'), GROUP, 'm2', ['jobs'])
   await other.join()

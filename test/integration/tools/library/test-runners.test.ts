@@ -1,6 +1,6 @@
 import { connect } from 'node:net'
 import { runInNewContext } from 'node:vm'
-import { t } from '#tap'
+import { expectWarning, t } from '#tap'
 import { type RunningBroker, startBroker, WaitTimeoutError } from '../../../../src/index.ts'
 import { assertMatch } from '../../../support/assert-match.ts'
 import { Fixture } from '../../../support/broker-fixture.ts'
@@ -26,6 +26,7 @@ function freezeTimers(t: { teardown(end: () => void): void }): void {
 }
 
 t.test('a broker starts and runs under fake timers', async (t) => {
+  expectWarning(t, /^Fault 1 \(drop api=Fetch\) never fired/)
   const fixture = await Fixture.start(t)
   const running = fixture.broker
   await fixture.initTransactions('payments')

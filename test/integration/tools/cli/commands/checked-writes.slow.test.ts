@@ -1,10 +1,11 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { type Test, t } from '#tap'
+import { expectWarning, type Test, t } from '#tap'
 import { type RunningBroker, startBroker } from '../../../../../src/index.ts'
 import { runCommand } from '../../../../../src/tools/cli/run.ts'
 import { assertMatch } from '../../../../support/assert-match.ts'
 import { contentsOf } from '../../../../support/clients/dead-letters.ts'
+import { WITHOUT_NOTES } from '../../../../support/stderr.ts'
 import { temporaryDirectory } from '../../../../support/teardown.ts'
 
 const configs = { 'confluent.value.schema.validation': 'true' }
@@ -17,7 +18,10 @@ const VALID = Buffer.of(0, 0, 0, 0, 1, 2, 97)
 /** Returns the output of a command, or its error. */
 async function run(broker: RunningBroker, command: string, ...args: string[]): Promise<string> {
   const environment = { SAMSA_BOOTSTRAP: broker.bootstrapServers }
-  return runCommand(command, args, environment, () => {}).then((lines) => lines.join('\n'), String)
+  return runCommand(command, args, environment, () => {}, WITHOUT_NOTES).then(
+    (lines) => lines.join('\n'),
+    String,
+  )
 }
 
 async function post(broker: RunningBroker, path: string, body: object): Promise<string> {
@@ -79,6 +83,8 @@ for (const [value, reason] of [
 }
 
 t.test('a dry run accounts for the schemas that the import would register', async (t) => {
+  expectWarning(t, /: Schema 1 has id 3 in this registry/)
+  expectWarning(t, /: Schema 2 has id 4 in this registry/)
   const item = '{"type":"enum","name":"Item","symbols":["A"]}'
   const schema = '{"type":"record","name":"Order","fields":[{"name":"item","type":"Item"}]}'
   const order = {
@@ -320,6 +326,7 @@ t.test('a filter reports the records that it could not decode', async (t) => {
   t.match(refusal, skipped)
   t.match(refusal, /the selection is incomplete: .*add --allow-incomplete/s)
   t.equal(await broker.topic('orders').count(), 0)
+  expectWarning(t, skipped)
   assertMatch(t, JSON.parse(await resend('--filter=$=a', '--allow-incomplete')), {
     resent: 2,
     warnings: [skipped],

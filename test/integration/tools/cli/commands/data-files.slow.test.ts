@@ -6,6 +6,7 @@ import { startBroker } from '../../../../../src/index.ts'
 import { ControlClient } from '../../../../../src/tools/cli/context/control-client.ts'
 import { runCommand } from '../../../../../src/tools/cli/run.ts'
 import { JsonSplitter } from '../../../../../src/tools/record-io/json/json-splitter.ts'
+import { WITHOUT_NOTES } from '../../../../support/stderr.ts'
 import { temporaryDirectory } from '../../../../support/teardown.ts'
 
 const broker = await startBroker({ controlPort: 0, config: { 'log.retention.ms': '-1' } })
@@ -25,7 +26,11 @@ async function samsa(name: string, ...args: string[]): Promise<string> {
     output += String(data)
   }
   const target = args.includes('--control') ? [] : ['--bootstrap', broker.bootstrapServers]
-  const lines = await runCommand(name, [...args, ...target], {}, write, { write, notify: write })
+  const lines = await runCommand(name, [...args, ...target], {}, write, {
+    ...WITHOUT_NOTES,
+    write,
+    notify: write,
+  })
   return output + lines.join('\n')
 }
 const read = (topic: string, format = '%s') => samsa('records', topic, '-f', format)

@@ -2,7 +2,7 @@ import { once } from 'node:events'
 import { createServer, type RequestListener } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { type Test, t } from '#tap'
+import { expectWarning, type Test, t } from '#tap'
 import { NodeDisk } from '../../../../../src/env/disk/node-disk.ts'
 import { startBroker } from '../../../../../src/index.ts'
 import { diagnosisLines } from '../../../../../src/tools/cli/commands/doctor/lines.ts'
@@ -263,6 +263,7 @@ t.test('commands work with Kafka 3, which cannot list fenced brokers', async (t)
 })
 
 t.test('doctor gives a full memory store as the cause of failed writes', async (t) => {
+  expectWarning(t, /^The in-memory store is full \(1048576 bytes\)/)
   const { run } = commandLine(t)
   const seed = { topics: { orders: {} } }
   const fixture = await Fixture.start(t, { memoryBytes: 2 ** 20, controlPort: 0, seed })

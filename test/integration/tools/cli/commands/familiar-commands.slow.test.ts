@@ -128,6 +128,7 @@ t.test('in a script, the group commands do not use up a fault', async (t) => {
   const fault = broker.faults.error('OffsetFetch', 'GROUP_AUTHORIZATION_FAILED')
   for (const line of ['groups', 'groups --json', 'groups describe g']) await piped(line)
   t.equal(fault.hits, 0)
+  await fault.stop()
 })
 
 t.test('a group without topics has no lag', async (t) => {

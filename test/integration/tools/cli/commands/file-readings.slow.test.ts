@@ -9,6 +9,7 @@ import type {
   CheckedFile,
   UnclearFile,
 } from '../../../../../src/tools/console/topics/import-route.ts'
+import { WITHOUT_NOTES } from '../../../../support/stderr.ts'
 import { temporaryDirectory } from '../../../../support/teardown.ts'
 
 const broker = await startBroker({ controlPort: 0, config: { 'log.retention.ms': '-1' } })
@@ -21,10 +22,11 @@ function file(name: string, content: string | Buffer): string {
   return join(directory, name)
 }
 
-const samsa = async (name: string, ...args: string[]) =>
-  JSON.parse(
-    (await runCommand(name, [...args, '--json', '--bootstrap', broker.bootstrapServers], {}))[0]!,
-  )
+async function samsa(name: string, ...args: string[]) {
+  const words = [...args, '--json', '--bootstrap', broker.bootstrapServers]
+  const [json] = await runCommand(name, words, {}, undefined, WITHOUT_NOTES)
+  return JSON.parse(json!)
+}
 
 const failure = (work: Promise<unknown>): Promise<string> =>
   work.then(
@@ -47,7 +49,7 @@ async function follow(message: string): Promise<string[]> {
   for (const [, command] of message.matchAll(/run: samsa import \S+ (.*)/g)) {
     const words = command!.match(/(?:'[^']*'|\S)+/g)!.map((word) => word.replaceAll("'", ''))
     const topic = `t${topics++}`
-    await runCommand('import', [topic, ...words], {})
+    await runCommand('import', [topic, ...words], {}, undefined, WITHOUT_NOTES)
     found.push((await stored(topic))[0]!)
   }
   return found

@@ -1,5 +1,5 @@
 import { join } from 'node:path'
-import { type Test, t } from '#tap'
+import { expectWarning, type Test, t } from '#tap'
 import { type RunningBroker, startBroker, startCluster } from '../../../../../src/index.ts'
 import type { ApiName } from '../../../../../src/protocol/api-keys.ts'
 import { runCommand } from '../../../../../src/tools/cli/run.ts'
@@ -92,6 +92,7 @@ for (const [system, caps] of Object.entries(SYSTEMS)) {
 }
 
 t.test("a broker's configs are changed on that broker", async (t) => {
+  expectWarning(t, /^samsa does not act on: log\.cleaner\.threads$/)
   await using cluster = await startCluster({ brokers: 3 })
   const run = commandsOn(t, cluster)
   for (const id of [0, 1, 2])

@@ -5,6 +5,7 @@ import { runCommand } from '../../../../../src/tools/cli/run.ts'
 import { binaryInteger } from '../../../../../src/tools/record-io/write/dead-letter-headers.ts'
 import { assertMatch } from '../../../../support/assert-match.ts'
 import { contentsOf, send, springHeaders } from '../../../../support/clients/dead-letters.ts'
+import { WITHOUT_NOTES } from '../../../../support/stderr.ts'
 import { temporaryDirectory } from '../../../../support/teardown.ts'
 
 /** Runs a command, and returns its notices and output. */
@@ -13,6 +14,7 @@ async function run(broker: RunningBroker, command: string, ...args: string[]): P
   const print = (line: string) => void output.push(line)
   const environment = { SAMSA_BOOTSTRAP: broker.bootstrapServers }
   const lines = await runCommand(command, args, environment, print, {
+    ...WITHOUT_NOTES,
     write: async () => {},
     notify: print,
   })

@@ -6,6 +6,7 @@ import { silentLogger } from '../../../../../src/env/logger.ts'
 import { startBroker } from '../../../../../src/index.ts'
 import { runCommand } from '../../../../../src/tools/cli/run.ts'
 import { flagOf, type RowOptions } from '../../../../../src/tools/record-io/read/row-options.ts'
+import { WITHOUT_NOTES } from '../../../../support/stderr.ts'
 import { temporaryDirectory } from '../../../../support/teardown.ts'
 
 const avro = (fields: Record<string, unknown>) => ({
@@ -48,7 +49,8 @@ const file = join(temporaryDirectory(t), 'orders.csv')
 let topics = 0
 
 async function samsa(name: string, ...args: string[]) {
-  const [output] = await runCommand(name, [...args, '--json', '-b', broker.bootstrapServers], {})
+  const words = [...args, '--json', '-b', broker.bootstrapServers]
+  const [output] = await runCommand(name, words, {}, undefined, WITHOUT_NOTES)
   return JSON.parse(output!)
 }
 

@@ -2,12 +2,13 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import * as fc from 'fast-check'
 import { Kafka, logLevel } from 'kafkajs'
-import { type Test, t } from '#tap'
+import { expectWarning, type Test, t } from '#tap'
 import { systemClock } from '../../../../../src/env/time/clock.ts'
 import { type RunningBroker, startBroker } from '../../../../../src/index.ts'
 import { runCommand } from '../../../../../src/tools/cli/run.ts'
 import { Progress } from '../../../../../src/tools/cli/terminal/progress.ts'
 import { assertMatch } from '../../../../support/assert-match.ts'
+import { WITHOUT_NOTES } from '../../../../support/stderr.ts'
 import { temporaryDirectory } from '../../../../support/teardown.ts'
 
 const options = { controlPort: 0, schemaRegistry: true, config: { 'log.retention.ms': '-1' } }
@@ -17,7 +18,8 @@ const empty = await source.snapshot()
 const file = join(temporaryDirectory(t), 'export.jsonl')
 
 async function samsa({ bootstrapServers }: RunningBroker, name: string, ...args: string[]) {
-  const [json] = await runCommand(name, [...args, '--json', '--bootstrap', bootstrapServers], {})
+  const words = [...args, '--json', '--bootstrap', bootstrapServers]
+  const [json] = await runCommand(name, words, {}, undefined, WITHOUT_NOTES)
   return JSON.parse(json!)
 }
 
@@ -139,6 +141,7 @@ test('an export carries its schemas', async (t) => {
 })
 
 test('an export finds schemas in a remote registry, also by the GUID in a header', async (t) => {
+  expectWarning(t, /not in the registry, such as schema 99/)
   const { url } = source.schemaRegistry!
   await source.seed({ schemas: { s: { versions: [{ schema: '"int"' }] } } })
   const { guid } = (await (await fetch(`${url}/subjects/s/versions/1`)).json()) as { guid: string }
@@ -150,6 +153,7 @@ test('an export finds schemas in a remote registry, also by the GUID in a header
   t.equal((await samsa(target, 'records', 't')).records[0].decodedValue, 7)
 })
 
+const RENUMBERED = /: Schema 1 has id 2 in this registry, so its records now use that id$/
 const CUSTOMER = { type: 'record', name: 'Customer', fields: [{ name: 'name', type: 'string' }] }
 const hex = (text: string): Buffer => Buffer.from(text, 'hex')
 const hexOf = async (topic: string, part: 'keyBytes' | 'valueBytes') =>
@@ -166,6 +170,8 @@ async function exportCustomers(subject: string, ...records: object[]): Promise<v
 }
 
 test('a key that only starts like a schema id keeps its bytes', async (t) => {
+  expectWarning(t, RENUMBERED)
+  expectWarning(t, /: line 1: the record\.key starts like schema id 1, .* keep their bytes$/)
   await exportCustomers('t-value', { key: hex('0000000001312d00'), value: { name: 'ab' } })
   await samsa(target, 'import', 'copy', file, '--schema-registry', target.schemaRegistry!.url)
   await target.seed(file)
@@ -179,6 +185,7 @@ test('a key that only starts like a schema id keeps its bytes', async (t) => {
 })
 
 test('an import stops before writing if a schema id is ambiguous', async (t) => {
+  expectWarning(t, RENUMBERED)
   const key = '0000000001046162'
   await exportCustomers(
     't-value',
@@ -212,12 +219,14 @@ test('an import stops before writing if a schema id is ambiguous', async (t) => 
 })
 
 test('values under a subject that is named after the record get the new id', async (t) => {
+  expectWarning(t, RENUMBERED)
   await exportCustomers('Customer', { value: { name: 'ab' } }, { value: { name: 'abc' } })
   await samsa(target, 'import', 't', file)
   t.strictSame(await hexOf('t', 'valueBytes'), ['0000000002046162', '000000000206616263'])
 })
 
 test('an export omits schemas on request, or if it may not read them', async (t) => {
+  expectWarning(t, /^The export lacks the schemas .* TOPIC_AUTHORIZATION_FAILED/)
   await exportCustomers('t-value', { value: { name: 'a' } })
   await samsa(source, 'export', 't', file, '--skip-schemas')
   const lines = readFileSync(file, 'utf8')
@@ -232,6 +241,7 @@ test('an export omits schemas on request, or if it may not read them', async (t)
 })
 
 test('a copy gets the partition count of the exported topic', async (t) => {
+  expectWarning(t, /: The partition count of wide is 7, but .* was 6/)
   await source.seed({ topics: { t: { partitions: 6, records: [{ key: 'b' }, { key: 'c' }] } } })
   await samsa(source, 'export', 't', file)
   await samsa(target, 'import', 't', file)
@@ -289,6 +299,7 @@ test('a filter that fits no value is an error in the command and the console', a
 })
 
 test('an export is written in chunks, and omits uncommitted records', async (t) => {
+  expectWarning(t, /^The selection from t-0 stops at offset 50/)
   const records = Array.from({ length: 50 }, (_, i) => ({ value: String(i).padEnd(50_000) }))
   await source.seed({ topics: { t: { records } } })
   const kafka = new Kafka({ brokers: [source.bootstrapServers], logLevel: logLevel.NOTHING })

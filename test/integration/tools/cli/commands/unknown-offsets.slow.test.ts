@@ -77,6 +77,7 @@ t.test("a separately started node marks its followers' offsets", async (t) => {
       'controller.quorum.voters': `1@${controller}`,
       'offsets.topic.num.partitions': '1',
       'offsets.topic.replication.factor': '1',
+      'transaction.state.log.replication.factor': '1',
       'share.coordinator.state.topic.num.partitions': '1',
       'share.coordinator.state.topic.replication.factor': '1',
       'share.coordinator.state.topic.min.isr': '1',

@@ -1,4 +1,4 @@
-import { t } from '#tap'
+import { expectWarning, t } from '#tap'
 import {
   brokerSettings,
   clusterOverview,
@@ -8,6 +8,7 @@ import { assertMatch } from '../../../../support/assert-match.ts'
 import { startKafkaCluster } from '../../../../support/client/kafka-fixture.ts'
 
 t.test('reports leaders, in-sync replicas and offline replicas', async (t) => {
+  expectWarning(t, /^samsa does not act on: num\.io\.threads$/)
   const { cluster, kafka } = await startKafkaCluster(t, { config: { 'num.io.threads': '3' } })
   const { brokers } = kafka
   await cluster.createTopic('orders', { partitions: 2, replicas: 3 })

@@ -9,7 +9,7 @@ import {
   writeFileSync,
 } from 'node:fs'
 import { join } from 'node:path'
-import { type Test, t } from '#tap'
+import { expectWarning, type Test, t } from '#tap'
 import { DiskError } from '../../../../../src/env/disk/disk.ts'
 import { type RunningBroker, startBroker } from '../../../../../src/index.ts'
 import type { FaultyDisk } from '../../../../../src/tools/embedded/faults/faulty-disk.ts'
@@ -189,6 +189,7 @@ t.test('the same seed completes a killed load, and no start serves a part', asyn
   const other = join(temporaryDirectory(t), 'other')
   cpSync(killed, other, { recursive: true })
 
+  const warnings = expectWarning(t, /^The last run did not finish loading shop\.orders\./)
   const completed = await start(t, { directory: killed, seed: CLONE })
   t.equal(await completed.topic('shop.orders').count(), count)
   t.strictSame(await completed.group('billing').offsets(), await broker.group('billing').offsets())
@@ -200,6 +201,7 @@ t.test('the same seed completes a killed load, and no start serves a part', asyn
   await plain.close()
   await t.rejects(startBroker({ directory: other, seed: CLONE }), /has had other records/)
   t.strictSame(await valuesOf(await start(t, { directory: other }), 'shop.orders'), ['later'])
+  t.equal(warnings.length, 2, 'only the first start in each directory warns')
 })
 
 t.test('the next start removes a killed seed from a topic that has other records', async (t) => {
@@ -213,6 +215,7 @@ t.test('the next start removes a killed seed from a topic that has other records
     groups: { g: { offsets: { a: 2 } } },
   }
   await broker.seed(seed)
+  expectWarning(t, /^The last run did not finish loading a\./)
   const next = await start(t, { directory: killed })
   t.strictSame(await valuesOf(next, 'a'), ['mine'])
   await next.seed(seed)
@@ -332,6 +335,7 @@ t.test('a disk that fails ends a restore and a load, and the undo has the data',
 
   const large = Array.from({ length: 30 }, () => ({ value: 'x'.repeat(100_000) }))
   const seed = { topics: { large: { records: large } } }
+  expectWarning(t, /^The in-memory store is full \(2000000 bytes\)/)
   await t.rejects(startBroker({ memoryBytes: 2_000_000, seed }))
 })
 

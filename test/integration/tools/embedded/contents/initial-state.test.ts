@@ -1,7 +1,7 @@
 // A clone is the initial state, and an image brings its own replicas, clean-up and seed digests.
 import { rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { type Test, t } from '#tap'
+import { expectWarning, type Test, t } from '#tap'
 import { type RunningBroker, startBroker, startCluster } from '../../../../../src/index.ts'
 import { parseCommandLine } from '../../../../../src/tools/cli/program.ts'
 import { RemoteSchemas } from '../../../../../src/tools/schema-registry/remote-schemas.ts'
@@ -109,6 +109,7 @@ t.test("a clone never replaces a client's records, also after a later seed", asy
 })
 
 t.test("a later seed adds records, but keeps the clone's clean-up", async (t) => {
+  expectWarning(t, /^The clone keeps its own configs of shop\.orders\./)
   const broker = await start(t, { seed: CLONE, clock: 'virtual' })
   const records = [{ partition: 0, value: Buffer.from('added') }]
   const configs = { 'retention.ms': 60_000 }

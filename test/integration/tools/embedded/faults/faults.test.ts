@@ -1,5 +1,5 @@
 import { Kafka } from 'kafkajs'
-import { t } from '#tap'
+import { expectWarning, t } from '#tap'
 import { startCluster } from '../../../../../src/index.ts'
 import { ApiKey } from '../../../../../src/protocol/api-keys.ts'
 import { ErrorCode } from '../../../../../src/protocol/errors.ts'
@@ -125,6 +125,7 @@ t.test('fails a fetch session partition that the request omits', async (t) => {
   const other = faults.disconnect('Fetch', 'before', { topic: 'payments' })
   t.match(await client.send('Fetch', 12, { ...next, sessionEpoch: 2 }), { kind: 'response' })
   t.equal(other.calls, 0)
+  await other.stop()
   await client.produce({ orders: [0] })
   const hung = faults.disconnect('Fetch', 'before', { topic: 'orders' }).once()
   t.match(await client.send('Fetch', 12, { ...next, sessionEpoch: 3 }), { kind: 'closed' })
@@ -341,6 +342,7 @@ t.test('triggers: the nth call, a probability from a seed, until', async (t) => 
 })
 
 t.test('waiting for a fault that never fires reports the recent requests', async (t) => {
+  expectWarning(t, /^Fault 1 \(error api=EndTxn .*\) never fired/)
   const fixture = await Fixture.start(t)
   const fault = fixture.broker.faults.error('EndTxn', 'INVALID_TXN_STATE').once()
   await fixture.client('tester').request('Metadata', 9, metadataBody([]))
@@ -381,4 +383,6 @@ t.test('rejects invalid triggers and moments instead of ignoring them', async (t
     [() => faults.disconnect('Produce', undefined as never), /when is required/],
   ]
   for (const [make, message] of wrong) t.throws(make, { name: 'TypeError', message })
+  // A rejected trigger leaves the fault that the call before it has added.
+  await faults.clear()
 })

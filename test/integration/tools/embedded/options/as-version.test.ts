@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { Kafka, logLevel } from 'kafkajs'
-import { t } from '#tap'
+import { expectWarning, t } from '#tap'
 import { silentLogger } from '../../../../../src/env/logger.ts'
 import { startBroker, startCluster } from '../../../../../src/index.ts'
 import { ApiKey, type ApiName } from '../../../../../src/protocol/api-keys.ts'
@@ -16,6 +16,7 @@ import { WireClient } from '../../../../support/wire-client.ts'
 const WITHOUT_VERSION_0 = /DelegationToken$|^(AlterReplicaLogDirs|WriteTxnMarkers)$/
 const AS_IN_KAFKA_4 =
   /^(group\.(coordinator|share)\.|group\.consumer\.assignors|remote\.log\.manager\.|sasl\.oauthbearer\.expected\.audience)/
+const IGNORED_FORMAT = /^samsa does not act on: message\.format\.version \(set on topic orders\)$/
 const SOFTWARE = { clientSoftwareName: 'a', clientSoftwareVersion: '1' }
 const DAY_MS = 86_400_000
 
@@ -53,6 +54,7 @@ for (const asVersion of ['3.7.0', '3.9.1']) {
 
 for (const asVersion of ['1.0', '3.7']) {
   t.test(`a cluster as ${asVersion} replicates transactions, and resets`, async (t) => {
+    expectWarning(t, IGNORED_FORMAT)
     const configs = { 'segment.bytes': 200, 'message.format.version': '2.8' }
     const seed = { topics: { orders: { partitions: 2, configs } } }
     await using cluster = await startCluster({ brokers: 2, asVersion, seed })
@@ -76,6 +78,7 @@ for (const asVersion of ['1.0', '3.7']) {
 }
 
 t.test('a directory keeps its feature levels, and opens without the option', async (t) => {
+  expectWarning(t, IGNORED_FORMAT)
   const level = async (options: object): Promise<number> => {
     await using broker = await startBroker(options)
     const { finalizedFeatures } = await send(broker, 'ApiVersions', 3, SOFTWARE)

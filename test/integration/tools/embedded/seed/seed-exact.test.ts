@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { type Test, t } from '#tap'
+import { expectWarning, type Test, t } from '#tap'
 import { startBroker } from '../../../../../src/index.ts'
 import { assertMatch } from '../../../../support/assert-match.ts'
 import { temporaryDirectory } from '../../../../support/teardown.ts'
@@ -203,8 +203,9 @@ test('a doubtful value loads with a warning, and one with two readings needs its
   t.match(await load('d', '{ A: {} }'), { status: 400, error: { message: /decimal 1\.00.*hex/ } })
   t.match(await load('1.00', '{}'), { status: 400, error: { message: /A and B.*\{"A":/ } })
   t.strictSame(broker.topics(), [])
-  const response = await load('{ hex: "64" }', '{ A: {} }')
   const expected = [/01 is stored as the number 1/, /not a UUID.*line 4/]
+  for (const pattern of expected) expectWarning(t, pattern)
+  const response = await load('{ hex: "64" }', '{ A: {} }')
   const { warnings = [] } = response as { warnings?: string[] }
   t.equal(warnings.length, expected.length)
   for (const [i, pattern] of expected.entries()) t.match(warnings[i], pattern)
@@ -216,9 +217,11 @@ test('the control API reports warnings, registry errors and its size limit', asy
     post(`/seed?topic=${topic}`, '{"value":1,"timestamp":5}', 'application/jsonl')
   await broker.createTopic('t')
   const expiring = { configs: { 'retention.ms': 1000 } }
+  const changed = /changed retention.ms of the existing topic t from -1 to 1000/
+  expectWarning(t, changed)
   assertMatch(t, await post('/seed', JSON.stringify({ topics: { t: expiring } })), {
     status: 200,
-    warnings: [/changed retention.ms of the existing topic t from -1 to 1000/],
+    warnings: [changed],
   })
   assertMatch(t, await old('t'), {
     status: 400,

@@ -1,5 +1,5 @@
 import { Kafka, type KafkaConfig } from 'kafkajs'
-import { type Test, t } from '#tap'
+import { expectWarning, type Test, t } from '#tap'
 import { startBroker, startCluster } from '../../../../../../src/index.ts'
 
 async function connectAdmin(t: Test, config: KafkaConfig) {
@@ -28,6 +28,7 @@ t.test('presents each kind of bad certificate', async (t) => {
   }
   await admin.listTopics()
   await broker.faults.certificate('expired', { times: 1 })
+  expectWarning(t, /^Fault 4 \(certificate problem=expired times=1\) never fired/)
   await broker.reset()
   await connectAdmin(t, client)
 })
@@ -37,6 +38,8 @@ t.test('certificate faults work in a cluster and require TLS', async (t) => {
   t.teardown(() => cluster.close())
   await cluster.faults.certificate('foreign')
   await t.rejects(connectAdmin(t, cluster.clients.kafkajs()), { message: /certificate/ })
+  // Known defect: the rejected fault is reported as if it had been added.
+  expectWarning(t, /^Fault 1 \(certificate problem=expired\) never fired/)
   const plain = await startBroker()
   t.teardown(() => plain.close())
   await t.rejects(plain.faults.certificate('expired'), {
