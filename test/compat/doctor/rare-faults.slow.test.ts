@@ -3,7 +3,7 @@
 
 // Faults that need a broker with other settings, an old protocol version or a long wait.
 import { spawn } from 'node:child_process'
-import { type Test, t } from '#tap'
+import { expectWarning, type Test, t } from '#tap'
 import { type RunningBroker, startBroker, startCluster } from '../../../src/index.ts'
 import { buildBatch } from '../../../src/protocol/records/index.ts'
 import { Fixture } from '../../support/broker-fixture.ts'
@@ -46,6 +46,7 @@ t.test('a client with the protocol of Kafka 0.9', async (t) => {
 })
 
 t.test('an offsets topic with more replicas than brokers', async (t) => {
+  expectWarning(t, /^offsets.topic.replication.factor=3 is larger than the number of brokers/)
   await using broker = await startBroker({
     seed,
     profile: 'kafka',
