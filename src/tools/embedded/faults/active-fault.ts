@@ -101,7 +101,7 @@ export class ActiveFault implements Fault {
     }
     const signal = stop as AbortSignal
     if (typeof signal?.addEventListener !== 'function') {
-      throw new TypeError('until must be an AbortSignal or a promise')
+      this.#reject(new TypeError('until must be an AbortSignal or a promise'))
     }
     if (signal.aborted) end()
     else signal.addEventListener('abort', end, { once: true })
@@ -180,9 +180,19 @@ export class ActiveFault implements Fault {
   }
 
   #retrigger(change: FaultTriggers): Fault {
-    this.#spec = checkFaultSpec({ ...this.#spec, ...change } as FaultSpec)
+    try {
+      this.#spec = checkFaultSpec({ ...this.#spec, ...change } as FaultSpec)
+    } catch (error) {
+      this.#reject(error)
+    }
     if (this.hits >= this.#maxHits) this.#spend()
     return this
+  }
+
+  /** Throws the error of an invalid trigger. The fault stops, because it would otherwise fire without a limit. */
+  #reject(error: unknown): never {
+    this.stop().catch(() => {})
+    throw error
   }
 
   #spend(): void {

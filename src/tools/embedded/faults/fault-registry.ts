@@ -442,8 +442,13 @@ export const concernsBroker = ({ broker }: FaultSpec, nodeId: number): boolean =
   broker === undefined || broker === nodeId
 
 async function whenReady(fault: Fault): Promise<Fault> {
-  await fault.ready
-  return fault
+  try {
+    await fault.ready
+    return fault
+  } catch (error) {
+    await fault.stop().catch(() => {})
+    throw error
+  }
 }
 
 function notePeriodic({ fault, matcher }: RequestFault, periodic: PeriodicRequest): void {

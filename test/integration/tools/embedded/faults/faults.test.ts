@@ -383,6 +383,5 @@ t.test('rejects invalid triggers and moments instead of ignoring them', async (t
     [() => faults.disconnect('Produce', undefined as never), /when is required/],
   ]
   for (const [make, message] of wrong) t.throws(make, { name: 'TypeError', message })
-  // A rejected trigger leaves the fault that the call before it has added.
-  await faults.clear()
+  t.equal(faults.active.length, 0)
 })

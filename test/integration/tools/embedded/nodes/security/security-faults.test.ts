@@ -38,13 +38,12 @@ t.test('certificate faults work in a cluster and require TLS', async (t) => {
   t.teardown(() => cluster.close())
   await cluster.faults.certificate('foreign')
   await t.rejects(connectAdmin(t, cluster.clients.kafkajs()), { message: /certificate/ })
-  // Known defect: the rejected fault is reported as if it had been added.
-  expectWarning(t, /^Fault 1 \(certificate problem=expired\) never fired/)
   const plain = await startBroker()
   t.teardown(() => plain.close())
   await t.rejects(plain.faults.certificate('expired'), {
     message: /start the broker with tls: true/,
   })
+  t.equal(plain.faults.active.length, 0)
 })
 
 t.test('authentication fails while the client is connected', async (t) => {
