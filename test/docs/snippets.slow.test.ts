@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { join, resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { build, type Plugin } from 'esbuild'
-import { t } from '#tap'
+import { expectWarning, t } from '#tap'
 import { manualPages, moduleOf, type Snippet, snippetsOf } from '../support/doc-snippets.ts'
 import { run } from '../support/run.ts'
 
@@ -11,7 +11,6 @@ const PROGRAMS = new Set(['ts', 'js'])
 /** Matches snippets that use a test runner and need their own process. */
 const RUNNERS = /from '(?:node:test|tap|vitest)'|^\w*(?:before|after)(?:All|Each)\(/m
 const SHIMS = resolve('test/docs/shims')
-const VERSION = JSON.parse(readFileSync('package.json', 'utf8')).version
 
 /** The pages whose programs run in this process. */
 const PAGES = /\/testing\/(?!explore)|\/(schema-registry|troubleshooting\/tests)\.md$/
@@ -33,6 +32,11 @@ const shimPlugin: Plugin = {
     onResolve({ filter: /^(samsa|kafkajs)$/ }, ({ path, importer }) => {
       const shim = join(SHIMS, `${path}.ts`)
       return importer === shim ? { path, external: true } : { path: shim }
+    })
+    // Node loads the sources itself, once for all snippets.
+    onResolve({ filter: /\/src\// }, ({ path, resolveDir }) => {
+      const file = resolve(resolveDir, path)
+      return { path: file, external: true }
     })
     onResolve({ filter: /^vitest$/ }, () => ({ path: join(SHIMS, 'runner.ts') }))
   },
@@ -57,7 +61,6 @@ async function compile(chosen: readonly Snippet[], format: 'esm' | 'cjs'): Promi
     platform: 'node',
     target: 'node26',
     format,
-    define: { SAMSA_VERSION: JSON.stringify(VERSION) },
     logLevel: 'warning',
     logOverride: { 'empty-import-meta': 'silent' },
   })
@@ -113,8 +116,16 @@ t.test('the snippets pass a strict type check', async (t) => {
   t.equal(code, 0, `${stdout}${stderr}`)
 })
 
+/** The faults that a page shows without a client that would fire them. */
+const UNFIRED_FAULTS: Readonly<Record<string, RegExp>> = {
+  'docs/guides/testing/tls-and-users.md': /api=SaslAuthenticate .* never fired/,
+  'docs/reference/testing/faults.md': /api=(Produce when=after|POST |GET |\/\*\*).* never fired/,
+  'docs/reference/testing/inspection.md': /topic=odrers\) never fired/,
+}
+
 for (const page of pages) {
   t.test(page, async (t) => {
+    if (page in UNFIRED_FAULTS) expectWarning(t, UNFIRED_FAULTS[page]!)
     // Files that its snippets read.
     const files = join(directory, nameOf({ at: page } as Snippet))
     mkdirSync(files, { recursive: true })
@@ -136,6 +147,7 @@ for (const page of pages) {
           return
         }
         const module = await import(pathToFileURL(path).href)
+        t.capture(console, 'error')
         try {
           await t.resolves(module.run())
         } finally {

@@ -1,4 +1,3 @@
-import { fileURLToPath } from 'node:url'
 import { moduleBase } from '../process/runtime-require.ts'
 import type { Executor } from './executor.ts'
 import { ThreadExecutor, type ThreadExecutorOptions } from './thread-executor.ts'
@@ -17,9 +16,8 @@ export function openThreads({ source, bundle, ...limits }: ThreadsOptions): Exec
 
 /** Returns a script that loads a source file. Without the compile cache, each thread would strip its types again. */
 function loaderOf(source: string): string {
-  const path = fileURLToPath(new URL(`../../${source}`, moduleBase))
-  return `const { enableCompileCache, flushCompileCache } = require('node:module')
+  return `const { createRequire, enableCompileCache, flushCompileCache } = require('node:module')
     enableCompileCache(${JSON.stringify(process.env.NODE_COMPILE_CACHE)})
-    require(${JSON.stringify(path)})
+    createRequire(${JSON.stringify(moduleBase)})('../../${source}')
     flushCompileCache()`
 }

@@ -6,7 +6,7 @@ import { readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { Kafka } from 'kafkajs'
 import type { Page } from 'playwright-core'
-import { t } from '#tap'
+import { expectWarning, t } from '#tap'
 import { type RunningBroker, type Seed, startBroker } from '../../../src/index.ts'
 import { KAFKA_EXPIRATION } from '../../../src/tools/embedded/options/expiration.ts'
 import { assertMatch } from '../../support/assert-match.ts'
@@ -174,6 +174,7 @@ t.test('an import checks the whole file first, and refuses expired records', asy
   const old = { value: 'old', timestamp: 1577836800000 }
   await preview(old)
   await dialog.getByText(/older than the retention.ms of topic to .*set retention.ms=-1/s).waitFor()
+  expectWarning(t, /The seed changed retention.ms of the existing topic to /)
   await broker.seed({ topics: { to: { configs: { 'retention.ms': -1 } } } })
   await send(old)
   await rowOf(page, 'old').waitFor()
