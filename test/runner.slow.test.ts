@@ -117,6 +117,19 @@ t.test('a blocked process is killed', async (t) => {
   t.equal(counts.passed, 0)
 })
 
+t.test('a name can have the characters that TAP escapes', async (t) => {
+  const { counts } = await run(t, {
+    names: String.raw`t.test('#tap in a\\b', async (t) => t.pass())`,
+  })
+  t.strictSame(counts, { passed: 1, failed: 0, skipped: 0, todo: 0 })
+})
+
+t.test('each process has its own test directory', async (t) => {
+  const report = `t.test('reports', async (t) => t.fail(t.testdirName))`
+  const { output } = await run(t, { first: report, second: report })
+  t.equal(new Set(output.match(/(?<=^not ok .* > reports > ).*/gm)).size, 2)
+})
+
 t.test('concurrent tests are counted', async (t) => {
   const { counts } = await run(t, {
     concurrent: `t.jobs = 2\n${PASSING}\nt.test('fails', async (t) => t.fail())\n${PASSING}`,

@@ -40,6 +40,9 @@ export function formatCounts({ passed, failed, skipped, todo }: Counts): string 
   return `${passed} passed, ${failed} failed${notRun}`
 }
 
+/** The parser removes the escapes of `#` and `\` from the name of a result, but not from that of a subtest. */
+const unescapeName = (name: string): string => name.replace(/\\([\\#])/g, '$1')
+
 function formatDiagnostics({ stack, source, diff, at: _, ...rest }: Diagnostics): unknown[] {
   const fields = Object.entries(rest).map(([key, value]) => {
     const text = typeof value === 'string' ? value : JSON.stringify(value)
@@ -102,7 +105,7 @@ export class Results {
   #listen(parser: Parser): void {
     const subtestLevel = parser.level + 1
     parser.on('child', (child: Parser) => {
-      this.#start(child.name, subtestLevel)
+      this.#start(unescapeName(child.name), subtestLevel)
       this.#listen(child)
     })
     parser.on('assert', (result: Result) => {

@@ -1,5 +1,6 @@
 // Runs test files in a process of their own. `tap run` would add 3 s to each.
 import { spawn } from 'node:child_process'
+import { randomUUID } from 'node:crypto'
 import { once } from 'node:events'
 import type { TestProcess } from './processes.ts'
 import { type Counts, Results } from './results.ts'
@@ -35,7 +36,8 @@ export async function runProcess(tests: TestProcess, options: RunOptions): Promi
   }
   // The filter must also match the tests that load the files.
   env.TAP_GREP &&= env.TAP_GREP.replace(/^\/?/, '$&\\.test\\.ts$|')
-  const node = [process.execPath, ...nodeFlags, LOAD_FILES]
+  // tap names the folder of `t.testdir()` after the arguments, and processes must not share it.
+  const node = [process.execPath, ...nodeFlags, LOAD_FILES, randomUUID()]
   const [command, ...args] = tests.tools.includes('sandbox') ? [SANDBOX, ...node] : node
   const child = spawn(command!, args, {
     env,
