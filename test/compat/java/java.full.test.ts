@@ -5,7 +5,7 @@
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { t } from '#tap'
+import { expectWarning, t } from '#tap'
 import { installApacheKafka } from '../../support/apache-kafka/apache-kafka.ts'
 import { startWithKafkaDefaults } from '../../support/kafka-defaults.ts'
 import { watchProblems } from '../../support/problems.ts'
@@ -48,6 +48,7 @@ async function runScenario(scenario: (s: Session) => Promise<void>) {
 
 for (const [name, scenario] of Object.entries(scenarios)) {
   t.test(`${name}: matches Apache Kafka`, async (t) => {
+    if (name === 'configs') expectWarning(t, /^samsa does not act on: log.cleaner.threads$/)
     const [actual, golden] = [await runScenario(scenario), await readGolden(name)]
     for (const [at, step] of golden.entries()) {
       t.strictSame(actual[at], step, step.command)

@@ -130,6 +130,12 @@
       <artifactId>mockito-junit-jupiter</artifactId>
       <version>5.25.0</version>
     </dependency>
+    <!-- The adapter creates its proxies without a constructor. -->
+    <dependency>
+      <groupId>org.objenesis</groupId>
+      <artifactId>objenesis</artifactId>
+      <version>3.7</version>
+    </dependency>
     <dependency>
       <groupId>org.hamcrest</groupId>
       <artifactId>hamcrest</artifactId>
