@@ -4,7 +4,7 @@
 
 import { randomBytes } from 'node:crypto'
 import type { Page } from 'playwright-core'
-import { t } from '#tap'
+import { expectWarning, t } from '#tap'
 import { startBroker } from '../../../src/index.ts'
 import { assertMatch } from '../../support/assert-match.ts'
 import { contentsOf, send, springHeaders } from '../../support/clients/dead-letters.ts'
@@ -161,6 +161,7 @@ t.test('a failed import or resend continues with the token of its error', async 
   const seed = { topics: { dlt: { configs, records: ending.map(({ value }) => ({ value })) } } }
   await using broker = await startBroker({ controlPort: 0, seed })
   const page = await openPage(t, broker.controlUrl!, 'topics')
+  expectWarning(t, /^The seed changed segment.bytes of the existing topic /)
   const limit = (topic: string, bytes: number) =>
     broker.seed({
       topics: { [topic]: { partitions: 2, configs: { ...configs, 'segment.bytes': bytes } } },

@@ -6,7 +6,7 @@
 
 import { readdirSync, readFileSync } from 'node:fs'
 import type { Locator, Request } from 'playwright-core'
-import { type Test, t } from '#tap'
+import { expectWarning, type Test, t } from '#tap'
 import { startBroker, startCluster } from '../../../src/index.ts'
 import { consoleRoutes } from '../../../src/tools/console/server/console-handler.ts'
 import type { ProblemMonitor } from '../../../src/tools/diagnostics/diagnosis/report/monitor.ts'
@@ -76,6 +76,7 @@ for (const [route, action] of Object.entries(ACTIONS)) {
 
   t.test(route, async (t) => {
     await t.test('reports that it may have happened after a lost response', async (t) => {
+      if (route === 'POST /faults') expectWarning(t, /^Fault 1 \(error api=Produce .* never fired/)
       const { page, send } = await start(t, action)
       await page.route('**/*', async (each) => {
         if (!isAction(each.request())) return each.fallback()

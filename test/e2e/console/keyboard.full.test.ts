@@ -71,6 +71,7 @@ t.test('the main task of each page works with only the keyboard', async (t) => {
   await enter(page, page.getByRole('button', { name: /next Produce fails with NOT_LEADER/ }))
   await page.getByText('api Produce, error NOT_LEADER_OR_FOLLOWER, times 1').waitFor()
   t.equal(broker.faults.active.length, 1)
+  await broker.faults.clear()
 
   await open('reference')
   await tabTo(page, page.getByLabel('Search'))
