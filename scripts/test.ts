@@ -121,7 +121,8 @@ function optionsFor({ tools, paths }: TestProcess): RunOptions {
 for (const folder of ['build/package', 'build/release', ...(flags.coverage ? [COVERAGE] : [])]) {
   rmSync(folder, { recursive: true, force: true })
 }
-await buildForTests()
+// Unit and integration tests do not run the command. Other processes would each build it.
+if (files.some(({ path }) => !/^test\/(unit|integration)\//.test(path))) await buildForTests()
 
 const scheduler = new Scheduler(jobs ?? CAPACITY)
 const running = new Set<string>()

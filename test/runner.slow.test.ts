@@ -204,8 +204,8 @@ t.test('node runs a test file from any directory, as the runner does', async (t)
 
 t.test('the example of CONTRIBUTING.md passes', async (t) => {
   const [, example] = /```ts\n(.*?)```/s.exec(readFileSync('CONTRIBUTING.md', 'utf8'))!
-  const [file] = writeTests(t, { 'node/example': '' })
-  writeFileSync(file!, example!)
+  const [file] = writeTests(t, { example: '' })
+  writeFileSync(file!, example!.replace('../../support', '../../test/support'))
   t.match(runDirectly(file!), { status: 0, stdout: /total: 1, pass: 1/, stderr: '' })
 })
 
@@ -237,7 +237,7 @@ t.test('a file declares its tier and its needs', async (t) => {
     () => parseTestFile('a', '// @tools kcta'),
     /^a: unknown tool "kcta". The tools are: .* kcat /,
   )
-  for (const line of ['// @tool kcat', '// @weight 0', '// @timeout 10 s']) {
+  for (const line of ['// @tool kcat', '//@tool kcat', '// @weight 0', '// @timeout 10 s']) {
     t.throws(() => parseTestFile('a', line), /^a: expected .*, but found "/)
   }
 })
@@ -289,7 +289,7 @@ t.test('names and tiers select files', async (t) => {
   t.throws(() => select(['five'], ['slow']), {
     message: 'No test file of these tiers matches "five".',
   })
-  const inFolder = pathsOf(selectFiles(files, { names: ['./test/compat/java/'], tiers: [] }))
+  const inFolder = pathsOf(selectFiles(files, { names: [resolve('test/compat/java')], tiers: [] }))
   t.strictSame(new Set(inFolder.map(dirname)), new Set(['test/compat/java']))
 })
 
@@ -302,6 +302,15 @@ t.test('each file runs in one process, and with what it needs', async (t) => {
   })
   t.strictSame(lacking, [])
   t.strictSame(pathsOf(files.filter(({ tier, tools }) => tier === 'quick' && tools.length > 0)), [])
+})
+
+t.test('a path is relative to the directory in which npm was started', async (t) => {
+  const env = { ...process.env, INIT_CWD: resolve('test/unit/util') }
+  const args = ['scripts/test.ts', '--list', './buffer-pool.test.ts']
+  t.equal(
+    `${spawnSync(process.execPath, args, { env }).stdout}`,
+    'test/unit/util/buffer-pool.test.ts\n',
+  )
 })
 
 t.test('the command rejects a tenth that does not exist', async (t) => {

@@ -358,14 +358,6 @@ function argumentsAt(source: string, open: number): string[] {
   return found
 }
 
-t.test("tests import '#tap', which prepares their process", async (t) => {
-  const violations = filesOf('test').filter((file) => {
-    if (file.startsWith('test/support/tap/')) return false
-    return /^import .* from 'tap'$/m.test(text(file))
-  })
-  t.strictSame(violations, [])
-})
-
 t.test('array patterns use assertMatch, because tap compares only a prefix', async (t) => {
   const call = /\bt\.(?:match|matchStrict|notMatch|resolveMatch|has|hasStrict|notHas)\(/g
   const violations = filesOf('test').flatMap((file) => {

@@ -1,6 +1,6 @@
 // Selects the test files of a run.
 import { existsSync } from 'node:fs'
-import { relative } from 'node:path'
+import { relative, resolve } from 'node:path'
 import type { TestFile, Tier } from './test-file.ts'
 
 export const TENTHS = 10
@@ -27,8 +27,10 @@ function filesOfTenth(files: readonly TestFile[], tenth: number): TestFile[] {
 }
 
 function filesMatching(files: readonly TestFile[], name: string): TestFile[] {
-  const path = relative('.', name).replaceAll('\\', '/')
-  if (existsSync(name) && /^test($|\/)/.test(path)) {
+  // npm runs a script in the project's root, and INIT_CWD is the user's directory.
+  const given = resolve(process.env.INIT_CWD ?? '.', name)
+  const path = relative('.', given).replaceAll('\\', '/')
+  if (existsSync(given) && /^test($|\/)/.test(path)) {
     return files.filter((file) => `${file.path}/`.startsWith(`${path}/`))
   }
   return files.filter((file) => file.path.includes(name.replaceAll('\\', '/')))

@@ -18,7 +18,7 @@ export interface TestFile {
 }
 
 export const DEFAULT_TIMEOUT_SECONDS = 300
-const DECLARATION = /^\/\/ @(\S*) *(.*)$/
+const DECLARATION = /^\/\/ *@(\S*) *(.*)$/
 const USAGE = '"// @tools NAME...", "// @weight NUMBER" or "// @timeout SECONDS"'
 
 export function listTestPaths(): string[] {
