@@ -1,4 +1,5 @@
 import type { RequestClient } from '../../client/node-client.ts'
+import { pause } from '../../env/time/clock.ts'
 import { ConfigResourceType } from '../../metadata/config/resource.ts'
 import { ErrorCode, errorName, KafkaError } from '../../protocol/errors.ts'
 import {
@@ -15,6 +16,9 @@ const DESCRIBE_CONFIGS_VERSION = 4
 const ALTER_CONFIGS_VERSION = 1
 const SET = 0
 const DELETE = 1
+/** The time in ms that a broker gets to apply a change that the controller has committed, and the polling interval. */
+const APPLY_TIMEOUT_MS = 5000
+const APPLY_POLL_MS = 20
 
 /** The origin of a config value (`DescribeConfigsResponse.ConfigSource`). */
 export const ConfigSource = {
@@ -65,6 +69,47 @@ export async function describeConfigs(
   if (errorCode === ErrorCode.NONE) return configs
   const reason = errorMessage || errorName(errorCode)
   throw new KafkaError(errorCode as ErrorCode, `${resourceName}: ${reason}`)
+}
+
+/**
+ * Describes a resource once the broker has applied a change. With KRaft, the response to the change comes earlier.
+ *
+ * @returns the configs; after a timeout, also without the change, which another client may have replaced
+ * @throws KafkaError
+ */
+export async function describeChangedConfigs(
+  { client, clock }: Brokers,
+  resourceType: ConfigResourceType,
+  resourceName: string,
+  set: ReadonlyMap<string, string>,
+  unset: readonly string[],
+): Promise<readonly ConfigEntry[]> {
+  const deadlineMs = clock.monotonicMs() + APPLY_TIMEOUT_MS
+  for (;;) {
+    const all = await describeConfigs(client, resourceType, resourceName)
+    const own = all.filter((entry) => isOwnConfig(entry, resourceName))
+    const values = new Map(own.map(({ name, value }) => [name, value]))
+    const isApplied =
+      [...set].every(([name, value]) => isSameValue(values.get(name), value)) &&
+      !unset.some((name) => values.has(name))
+    if (isApplied || clock.monotonicMs() >= deadlineMs) return all
+    await pause(clock, APPLY_POLL_MS)
+  }
+}
+
+function isOwnConfig({ configSource }: ConfigEntry, resourceName: string): boolean {
+  if (configSource === ConfigSource.DYNAMIC_DEFAULT_BROKER_CONFIG) return resourceName === ''
+  return (
+    configSource !== ConfigSource.DEFAULT_CONFIG &&
+    configSource !== ConfigSource.STATIC_BROKER_CONFIG
+  )
+}
+
+/** A broker hides secrets, and formats numbers, booleans and lists in its own way. */
+function isSameValue(described: string | null | undefined, wanted: string): boolean {
+  if (typeof described !== 'string') return described === null
+  const normalize = (text: string): string => text.replace(/\s/g, '').toLowerCase()
+  return normalize(described) === normalize(wanted) || Number(described) === Number(wanted)
 }
 
 /** Returns a topic's configs, or undefined without the DescribeConfigs permission. @throws KafkaError */

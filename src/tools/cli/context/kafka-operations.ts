@@ -1,13 +1,18 @@
 import { isInternalTopic } from '../../../broker/internal-topic.ts'
 import { isRetriablePartitionError } from '../../../client/retry.ts'
 import type { Clock } from '../../../env/time/clock.ts'
-import type { ConfigResourceType } from '../../../metadata/config/resource.ts'
+import { ConfigResourceType } from '../../../metadata/config/resource.ts'
 import { ErrorCode, KafkaError } from '../../../protocol/errors.ts'
 import { mapInBatches } from '../../../util/map-in-batches.ts'
 import { Admin } from '../../admin/admin.ts'
 import { applyInOrder, type Change, withFailureNote } from '../../admin/changes.ts'
 import { configTexts } from '../../admin/config-texts.ts'
-import { byName, ConfigSource, visibleTopicConfigs } from '../../admin/configs.ts'
+import {
+  byName,
+  ConfigSource,
+  describeChangedConfigs,
+  visibleTopicConfigs,
+} from '../../admin/configs.ts'
 import { requireEmpty } from '../../admin/groups.ts'
 import { type Listing, requireComplete } from '../../admin/inspect/coordinators.ts'
 import { describeGroup, describeVisibleGroup, groupIdListing } from '../../admin/inspect/groups.ts'
@@ -127,6 +132,8 @@ export class KafkaOperations {
     }
     await applyInOrder('changed', changes)
     const describe = async () => {
+      if (set.size + remove.length > 0 && !before.configsDenied)
+        await describeChangedConfigs(this.brokers, ConfigResourceType.TOPIC, name, set, remove)
       const topic = await this.topic(name)
       const isKnown = topic.partitions.length >= (partitions ?? 0)
       if (!isKnown) throw new KafkaError(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION)

@@ -1,6 +1,13 @@
 import { ConfigResourceType } from '../../../../metadata/config/resource.ts'
 import { withFailureNote } from '../../../admin/changes.ts'
-import { byName, ConfigSource, configSourceName, describeConfigs } from '../../../admin/configs.ts'
+import {
+  byName,
+  type ConfigEntry,
+  ConfigSource,
+  configSourceName,
+  describeChangedConfigs,
+  describeConfigs,
+} from '../../../admin/configs.ts'
 import {
   type CommandContext,
   type CommandForm,
@@ -29,30 +36,27 @@ export const configCommands: readonly CommandForm[] = [
     args: ['KIND', 'NAME'],
     help: 'Show the dynamic configs of a resource. KIND is topic, broker or group; NAME is its name or ID.',
     options: { all: { help: 'Include defaults and static broker configs' } },
-    run: (call) => configsOutput(call, call.has('all')),
+    run: async (call) => {
+      const type = resourceType(call)
+      const { brokers } = await call.kafka()
+      const all = await describeConfigs(brokers.client, type, call.args[1]!)
+      return configsOutput(all, call.has('all'))
+    },
   }),
   {
     words: 'configs set',
     args: ['KIND', 'NAME', 'KEY=VALUE...'],
     help: 'Set configs',
     run: async (call) => {
-      const [, name, ...pairs] = call.args
-      const set = new Map(pairs.map((text) => parseKeyValue('KEY=VALUE', text)))
-      const type = resourceType(call)
-      await (await call.kafka()).changeConfigs(type, name!, set)
-      return changeOutput(call, configChanges(set, []))
+      const set = new Map(call.args.slice(2).map((text) => parseKeyValue('KEY=VALUE', text)))
+      return changeConfigs(call, set, [])
     },
   },
   {
     words: 'configs unset',
     args: ['KIND', 'NAME', 'KEY...'],
     help: 'Reset configs to their defaults',
-    run: async (call) => {
-      const [, name, ...keys] = call.args
-      const type = resourceType(call)
-      await (await call.kafka()).changeConfigs(type, name!, new Map(), keys)
-      return changeOutput(call, configChanges(new Map(), keys))
-    },
+    run: (call) => changeConfigs(call, new Map(), call.args.slice(2)),
   },
 ]
 
@@ -67,14 +71,20 @@ export function configChanges(
   ]
 }
 
-async function changeOutput(
+async function changeConfigs(
   call: CommandContext,
-  changes: readonly string[],
+  set: ReadonlyMap<string, string>,
+  unset: readonly string[],
 ): Promise<CommandOutput> {
-  const [kind, name] = call.args
-  const terminalLines = [cell(`altered ${kind} ${name}: ${changes.join('; ')}`)]
-  const output = await withFailureNote('the configs were changed', () => configsOutput(call, false))
-  return { ...output, terminalLines }
+  const [kind, name] = call.args as [string, string]
+  const type = resourceType(call)
+  const kafka = await call.kafka()
+  await kafka.changeConfigs(type, name, set, unset)
+  const all = await withFailureNote('the configs were changed', () =>
+    describeChangedConfigs(kafka.brokers, type, name, set, unset),
+  )
+  const terminalLines = [cell(`altered ${kind} ${name}: ${configChanges(set, unset).join('; ')}`)]
+  return { ...configsOutput(all, false), terminalLines }
 }
 
 /** @throws UsageError */
@@ -87,10 +97,7 @@ function resourceType({ args: [kind] }: CommandContext): ConfigResourceType {
   )
 }
 
-async function configsOutput(call: CommandContext, isAll: boolean): Promise<CommandOutput> {
-  const [type, name] = [resourceType(call), call.args[1]!]
-  const kafka = await call.kafka()
-  const all = await describeConfigs(kafka.brokers.client, type, name)
+function configsOutput(all: readonly ConfigEntry[], isAll: boolean): CommandOutput {
   const configs = all
     .filter(({ configSource }) => isAll || !STATIC_SOURCES.has(configSource))
     .map(({ name: key, value, configSource }) => {
