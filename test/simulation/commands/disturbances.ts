@@ -212,7 +212,10 @@ export const TOPIC_CHANGES: Readonly<Record<string, Disturbance>> = {
 
 function allowDeletions(run: DisturbedRun): void {
   run.removal = 'deletion'
-  run.allowLoss(/skipped offsets/)
+  const args = run.process!.args.filter((each) => !/^--from=(0|earliest)$/.test(each))
+  // A read that starts at the earliest offset has lost nothing that the user has named.
+  if (args.some((each) => /^--(from|last)/.test(each))) run.allowLoss(/skipped offsets/)
+  else run.allowWarning(/skipped offsets/)
 }
 
 /** Sets configs, and waits for the next cleaning of the logs. */

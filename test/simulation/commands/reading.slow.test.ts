@@ -109,6 +109,19 @@ t.test('an empty response is not the end of a partition', (t) =>
   }),
 )
 
+t.test('a fetch can wait after an empty response, as tiered storage needs', (t) =>
+  CommandCluster.run(1, async (cluster) => {
+    await createTopic(cluster)
+    let canWait = false
+    cluster.hooks.add((api, { request }) => {
+      if (api === 'Fetch') canWait = (request as FetchRequest).maxWaitMs > 0
+      return undefined
+    })
+    changeFetches(cluster, 2, () => (canWait ? {} : { records: Buffer.alloc(0) }))
+    t.equal(ids(await run(cluster, 'consume t -e')), ALL)
+  }),
+)
+
 t.test('a retriable error that persists ends a command under its name', (t) =>
   CommandCluster.run(1, async (cluster) => {
     await createTopic(cluster)

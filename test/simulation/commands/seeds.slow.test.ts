@@ -75,7 +75,7 @@ t.test('the advice for an incomplete selection works', async (t) => {
   for (const [seed, command] of [
     [225, 'export'],
     [234, 'export'],
-    [243, 'export'],
+    [297, 'export'],
     [422, 'resend'],
   ] as const) {
     t.ok((await simulateCommand(seed)).includes(`an incomplete ${command}`), `seed ${seed}`)

@@ -44,17 +44,25 @@ for (const line of ['export t', 'resend t --to target']) {
     }),
   )
 
-  for (const start of ['earliest', '@0']) {
-    t.test(`${line} --from ${start} fails if records are deleted during the wait`, (t) =>
-      CommandCluster.run(1, async (cluster) => {
-        const { transaction } = await createSource(cluster)
-        const process = new CommandProcess(cluster, [...line.split(' '), '--from', start])
-        await cluster.sleep(3000)
-        await cluster.admin.deleteRecords('t', 0, 2)
-        await transaction.commit()
-        await process.exited
-        t.match(process, { exitCode: 1, stderr: /incomplete: skipped offsets 0 to 1 of t-0/ })
-      }),
+  for (const [start, exitCode, report] of [
+    ['earliest', 0, 'warning'],
+    ['@0', 1, 'incomplete'],
+  ] as const) {
+    t.test(
+      `${line} --from ${start} exits with ${exitCode} if records are deleted during the wait`,
+      (t) =>
+        CommandCluster.run(1, async (cluster) => {
+          const { transaction } = await createSource(cluster)
+          const process = new CommandProcess(cluster, [...line.split(' '), '--from', start])
+          await cluster.sleep(3000)
+          await cluster.admin.deleteRecords('t', 0, 2)
+          await transaction.commit()
+          await process.exited
+          t.match(process, {
+            exitCode,
+            stderr: new RegExp(`${report}: skipped offsets 0 to 1 of t-0`),
+          })
+        }),
     )
   }
 

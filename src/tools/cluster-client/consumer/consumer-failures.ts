@@ -38,8 +38,8 @@ export class ConsumerFailures {
   }
 
   /** @throws the error, unless the subject may be retried */
-  add(subject: string, error: unknown): void {
-    if (!isTemporary(error)) throw error
+  add(subject: string, error: unknown, mayRetry = isTemporary(error)): void {
+    if (!mayRetry) throw error
     if (this.settings.retriesForever) {
       this.warnOnce(`${(error as Error).message}; retrying`)
       return

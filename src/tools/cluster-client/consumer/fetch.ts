@@ -1,6 +1,7 @@
 // The Fetch request of every reader.
 
 import type { RequestClient } from '../../../client/node-client.ts'
+import { type ErrorTest, hasCode, isRetriablePartitionError } from '../../../client/retry.ts'
 import { ZERO_UUID } from '../../../protocol/codec/field.ts'
 import { ErrorCode, KafkaError } from '../../../protocol/errors.ts'
 import { FetchRequest, FetchResponse } from '../../../protocol/schema/fetch.ts'
@@ -40,6 +41,10 @@ export interface FetchLimits {
   /** Maximum time in ms to wait for new records (default: 0). */
   readonly maxWaitMs?: number
 }
+
+/** A failed read from tiered storage is an UNKNOWN_SERVER_ERROR, after which Kafka's consumers fetch again. */
+export const isRetriableFetchError: ErrorTest = (error) =>
+  isRetriablePartitionError(error) || hasCode(error, ErrorCode.UNKNOWN_SERVER_ERROR)
 
 export const isolationLevelOf = (isolation: Isolation): number =>
   isolation === 'read_committed' ? READ_COMMITTED : READ_UNCOMMITTED

@@ -3,13 +3,14 @@ import { partitionName } from '../../../protocol/topic-partition.ts'
 import type { ClusterClient } from '../cluster-client.ts'
 import { EARLIEST, LATEST, offsetIn, offsetsByName, timestampQuery } from '../list-offsets.ts'
 import { namedError } from '../response-errors.ts'
-import type { ConsumerFailures } from './consumer-failures.ts'
+import { type ConsumerFailures, isTemporary } from './consumer-failures.ts'
 import {
   type FetchedPartition,
   type FetchPosition,
   fetchPartitions,
   type Isolation,
   isolationLevelOf,
+  isRetriableFetchError,
   truncationOffset,
 } from './fetch.ts'
 import { FetchedRecords, type OnDamage, offsetsText } from './fetched-records.ts'
@@ -222,11 +223,12 @@ export class Fetcher {
 
   #fail(positions: readonly PartitionPosition[], error: unknown): void {
     this.needsMetadata = true
+    const mayRetry = isTemporary(error) || isRetriableFetchError(error)
     for (const position of positions) {
       position.retryAtMs = this.brokers.clock.monotonicMs() + RETRY_BACKOFF_MS
       if (!this.subscription.has(position)) continue
       this.subscription.checkTopic(position.topic, () =>
-        this.failures.add(partitionName(position), error),
+        this.failures.add(partitionName(position), error, mayRetry),
       )
     }
   }

@@ -22,6 +22,9 @@ interface LatestRecord {
 const newerOf = (latest: LatestRecord): LatestRecord =>
   latest.rival !== undefined && latest.rival.timestamp > latest.timestamp ? latest.rival : latest
 
+/** Converts a key to a string that is equal only for equal bytes. */
+export const keyName = (key: Buffer): string => key.toString('latin1')
+
 /** Holds each key with a position, and no values. */
 export class LatestRecords {
   readonly #byKey = new Map<string, LatestRecord>()
@@ -44,7 +47,7 @@ export class LatestRecords {
       this.#withoutKey++
       return
     }
-    const name = key.toString('latin1')
+    const name = keyName(key)
     const earlier = this.#byKey.get(name)
     if (earlier === undefined) this.#admit(key)
     const rival =
@@ -65,6 +68,16 @@ export class LatestRecords {
     }
     for (const list of lists.values()) list.sort((a, b) => a - b)
     return lists
+  }
+
+  /** Returns the {@link keyName} of the latest records at these offsets. */
+  keysAt(partition: number, offsets: ReadonlySet<number>): Set<string> {
+    const names = new Set<string>()
+    for (const [name, each] of this.#byKey) {
+      const latest = newerOf(each)
+      if (latest.partition === partition && offsets.has(latest.offset)) names.add(name)
+    }
+    return names
   }
 
   warnings(): string[] {

@@ -1,6 +1,5 @@
 // The bounded reader of one partition.
 
-import { isRetriablePartitionError } from '../../../client/retry.ts'
 import { WorkBudget } from '../../../env/time/scheduler.ts'
 import { ErrorCode, KafkaError } from '../../../protocol/errors.ts'
 import type { LogRecord, SkipRecord } from '../../../protocol/records/index.ts'
@@ -14,6 +13,7 @@ import {
   type FetchPosition,
   fetchPartitions,
   type Isolation,
+  isRetriableFetchError,
   truncationOffset,
 } from './fetch.ts'
 import {
@@ -22,6 +22,7 @@ import {
   type OnDamage,
   type OnOmitted,
 } from './fetched-records.ts'
+import type { MovingEnd } from './moving-end.ts'
 import { fetchShared, type Leaders } from './shared-fetch.ts'
 import type { TimeRange } from './time-range.ts'
 
@@ -36,6 +37,8 @@ const BYTES_PER_SLICE = 4 * 1024 * 1024
 /** The limit on consecutive empty responses for offsets that the leader has, and the pause after each. */
 export const MAX_EMPTY_RESPONSES = 20
 export const EMPTY_BACKOFF_MS = 250
+/** The wait of a fetch after an empty response. Tiered storage can respond without records unless the fetch can wait. */
+const MAX_WAIT_MS = 500
 /** The approximate size of a record's objects, in addition to its content. */
 export const RECORD_OVERHEAD_BYTES = 400
 
@@ -55,8 +58,14 @@ export interface ScanOptions {
   /** Continues with `read_uncommitted` at the last stable offset. */
   readonly passesOpenTransactions?: boolean
   readonly maxFetchBytes?: number | undefined
+  /** Replaces the end of the range. */
+  readonly movingEnd?: MovingEnd | undefined
+  /** Receives the size of each response, and is awaited before its records are read. */
+  readonly pace?: (bytes: number) => Promise<void>
   /** Shares requests with the concurrent scans that have this option. */
   readonly sharesRequests?: boolean
+  /** Keeps them shared under a quota, for a caller that needs every partition. */
+  readonly sharesQuota?: boolean
   /** The responses to the first fetches, from a `ReadAhead`. The scan removes them. */
   readonly prefetched?: FetchedPartition[]
   /** Omits records from `read` before they are decoded. The visitor must still reject those that it receives. */
@@ -76,7 +85,10 @@ export class PartitionScan {
   offset: number
   /** The leader epoch of the last batch read, or -1. */
   lastEpoch = -1
-  #fetchBytes = FIRST_FETCH_BYTES
+  #fetchBytes: number
+  /** The offsets of the latest empty response, and of the latest one that was wrongly out of range. */
+  #emptyAt = -1
+  #outOfRangeAt = -1
   #isolation: Isolation
   private readonly brokers: Leaders
   readonly range: OffsetRange
@@ -87,7 +99,13 @@ export class PartitionScan {
     this.range = range
     this.options = options
     this.offset = range.from
+    this.#fetchBytes = Math.min(FIRST_FETCH_BYTES, options.maxFetchBytes ?? MAX_FETCH_BYTES)
     this.#isolation = options.isolation ?? 'read_committed'
+  }
+
+  /** The exclusive end of the scan. */
+  get end(): number {
+    return this.options.movingEnd?.offset ?? this.range.to
   }
 
   /** Visits the records that a consumer receives. @returns false if the visitor has stopped the scan */
@@ -130,34 +148,40 @@ export class PartitionScan {
 
   /** Yields each response, which the caller must iterate to its end before the next one. */
   async *responses(): AsyncGenerator<FetchedRecords> {
-    while (this.offset < this.range.to) {
+    while (this.offset < this.end) {
       const fetched = await this.#fetch()
       if (fetched === undefined) continue
       yield fetched
-      if (fetched.nextOffset <= this.offset) return
+      if (fetched.nextOffset <= this.offset) {
+        this.#emptyAt = this.offset
+        return
+      }
       this.offset = fetched.nextOffset
       this.lastEpoch = fetched.leaderEpoch
     }
   }
 
   get #route(): RouteOptions {
-    return { topicId: this.options.topicId, isRetriable: isRetriablePartitionError }
+    return { topicId: this.options.topicId, isRetriable: isRetriableFetchError }
   }
 
   async #request(position: FetchPosition): Promise<FetchedPartition> {
-    const limits = { isolation: this.#isolation, maxBytes: this.#fetchBytes }
-    if (this.options.sharesRequests) return fetchShared(this.brokers, position, limits)
+    const { sharesRequests, sharesQuota, pace } = this.options
+    const maxWaitMs = this.#emptyAt === position.offset ? MAX_WAIT_MS : 0
+    const limits = { isolation: this.#isolation, maxBytes: this.#fetchBytes, maxWaitMs }
+    if (sharesRequests) return fetchShared(this.brokers, position, { ...limits, sharesQuota }, pace)
     const leader = this.brokers.leader(position.topic, position.partition, this.#route)
     return (await fetchPartitions(leader, [position], limits))[0]!
   }
 
   /** @returns undefined if the fetch must be repeated, as after deleted records */
   async #fetch(): Promise<FetchedRecords | undefined> {
-    const { topic, partition, to } = this.range
+    const { topic, partition } = this.range
     const { maxFetchBytes = MAX_FETCH_BYTES, topicId, onDamage, times, onOmitted } = this.options
     const position = { topic, topicId, partition, offset: this.offset, lastEpoch: this.lastEpoch }
     const fetched = this.options.prefetched?.shift() ?? (await this.#request(position))
     this.#fetchBytes = Math.min(this.#fetchBytes * FETCH_GROWTH, maxFetchBytes)
+    await this.options.pace?.(fetched.records?.length ?? 0)
     if (fetched.errorCode === ErrorCode.OFFSET_OUT_OF_RANGE) {
       await this.#skipDeleted()
       return undefined
@@ -171,14 +195,20 @@ export class PartitionScan {
       this.#isolation = 'read_uncommitted'
       return undefined
     }
-    return new FetchedRecords(position, fetched, onDamage, to, times, onOmitted)
+    this.options.movingEnd?.update(this.offset, fetched)
+    return new FetchedRecords(position, fetched, onDamage, this.end, times, onOmitted)
   }
 
   async #skipDeleted(): Promise<void> {
     const start = await listOffset(this.brokers, this.range, EARLIEST, this.#route)
     if (start.errorCode !== ErrorCode.NONE) throw this.#error(start.errorCode)
-    if (start.offset <= this.offset) throw this.#error(ErrorCode.OFFSET_OUT_OF_RANGE)
-    const to = Math.min(start.offset, this.range.to)
+    if (start.offset <= this.offset) {
+      // A new leader can still have the records that the former one has deleted.
+      if (this.#outOfRangeAt === this.offset) throw this.#error(ErrorCode.OFFSET_OUT_OF_RANGE)
+      this.#outOfRangeAt = this.offset
+      return
+    }
+    const to = Math.min(start.offset, this.end)
     this.options.onDeleted?.({ ...this.range, from: this.offset, to })
     this.offset = to
     this.lastEpoch = -1

@@ -1,6 +1,5 @@
 // Fetches from one partition, in a request that it shares with the concurrent fetches from the same leader.
 
-import { isRetriablePartitionError } from '../../../client/retry.ts'
 import { ErrorCode } from '../../../protocol/errors.ts'
 import { LOG_OVERHEAD } from '../../../protocol/records/index.ts'
 import type { Brokers, PartitionQuery, RouteOptions } from '../brokers.ts'
@@ -11,13 +10,17 @@ import {
   type FetchPosition,
   fetchOnce,
   fetchPartitions,
-  type Isolation,
+  isRetriableFetchError,
 } from './fetch.ts'
 
 const MAX_RESPONSE_BYTES = 16 * 1024 * 1024
 
 export type Leaders = Pick<Brokers, 'leader' | 'queryLeader'>
-type Limits = Pick<FetchLimits, 'isolation' | 'maxBytes'>
+
+interface Limits extends Pick<FetchLimits, 'isolation' | 'maxBytes' | 'maxWaitMs'> {
+  /** Whether the shared request is repeated while a quota rejects it, so that all its partitions fail together. */
+  readonly sharesQuota?: boolean | undefined
+}
 
 interface SharedResult {
   /** Undefined if a quota has rejected the request, which any of its partitions can have caused. */
@@ -34,12 +37,18 @@ export function firstBatchBytes({ records }: FetchedPartition): number {
   return bytes <= records.length ? bytes : 0
 }
 
-const fetchQuery = (isolation: Isolation): PartitionQuery<FetchPosition, SharedResult> => ({
-  key: `Fetch ${isolation}`,
+const fetchQuery = ({
+  isolation,
+  maxWaitMs = 0,
+  sharesQuota = false,
+}: Limits): PartitionQuery<FetchPosition, SharedResult> => ({
+  key: `Fetch ${isolation} ${maxWaitMs} ${sharesQuota}`,
   send: async (leader, positions) => {
     const wantedBytes = positions.reduce((sum, { maxBytes }) => sum + maxBytes!, 0)
-    const maxBytes = Math.min(wantedBytes, MAX_RESPONSE_BYTES)
-    const { results } = await fetchOnce(leader, positions, { isolation, maxBytes })
+    const limits = { isolation, maxWaitMs, maxBytes: Math.min(wantedBytes, MAX_RESPONSE_BYTES) }
+    const results = sharesQuota
+      ? await fetchPartitions(leader, positions, limits)
+      : (await fetchOnce(leader, positions, limits)).results
     if (results === undefined)
       return positions.map(() => ({ fetched: undefined, largestBatchBytes: 0 }))
     const largestBatchBytes = results.reduce((max, each) => Math.max(max, firstBatchBytes(each)), 0)
@@ -49,7 +58,7 @@ const fetchQuery = (isolation: Isolation): PartitionQuery<FetchPosition, SharedR
 
 const routeOf = ({ topicId }: FetchPosition): RouteOptions => ({
   topicId,
-  isRetriable: isRetriablePartitionError,
+  isRetriable: isRetriableFetchError,
 })
 
 /**
@@ -60,21 +69,26 @@ const routeOf = ({ topicId }: FetchPosition): RouteOptions => ({
 export function tryFetchShared(
   brokers: Leaders,
   position: FetchPosition,
-  { isolation, maxBytes }: Limits,
+  limits: Limits,
 ): Promise<SharedResult> {
   return queryPartition(
     brokers,
-    fetchQuery(isolation),
-    { ...position, maxBytes },
+    fetchQuery(limits),
+    { ...position, maxBytes: limits.maxBytes },
     routeOf(position),
   )
 }
 
-/** Like {@link tryFetchShared}, but repeats the fetch while other partitions may have displaced its records. */
+/**
+ * Like {@link tryFetchShared}, but repeats the fetch while other partitions may have displaced its records.
+ *
+ * @param onDiscarded receives the size of an incomplete batch, and is awaited before the next attempt
+ */
 export async function fetchShared(
   brokers: Leaders,
   position: FetchPosition,
   limits: Limits,
+  onDiscarded?: (bytes: number) => Promise<void>,
 ): Promise<FetchedPartition> {
   let { maxBytes } = limits
   for (;;) {
@@ -86,6 +100,7 @@ export async function fetchShared(
     }
     const hasResult = fetched.errorCode !== ErrorCode.NONE || firstBatchBytes(fetched) > 0
     if (hasResult || largestBatchBytes === 0) return fetched
+    await onDiscarded?.(fetched.records?.length ?? 0)
     // The partitions of a topic usually have batches of similar sizes.
     maxBytes = Math.max(maxBytes, Math.ceil(1.25 * largestBatchBytes))
   }

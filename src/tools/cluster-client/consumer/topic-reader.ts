@@ -15,7 +15,8 @@ import {
 import { type LedPartition, noLeaderError, partitionsIn, type TopicMetadata } from '../metadata.ts'
 import { fetchPartition, type Isolation, isolationLevelOf } from './fetch.ts'
 import { type OffsetRange, type OnDamage, offsetsText } from './fetched-records.ts'
-import type { OffsetLists } from './latest-records.ts'
+import { keyName, type LatestRecords, type OffsetLists } from './latest-records.ts'
+import { MovingEnd } from './moving-end.ts'
 import { OmittedRecords } from './omitted-records.ts'
 import {
   EMPTY_BACKOFF_MS,
@@ -31,6 +32,14 @@ import { type TimeRange, testedRange } from './time-range.ts'
 
 export const deletionWarning = (range: OffsetRange): string =>
   `skipped ${offsetsText(range)}, which have been deleted`
+
+/** A range whose bounds can stand for those of a log that changes during the read. */
+export interface LogRange extends OffsetRange {
+  /** Whether deleted records cause only a warning, because the user has named no start. */
+  readonly startsAtEarliest?: boolean
+  /** Whether the read continues beyond `to` if compaction has replaced records with later ones. */
+  readonly endsAtLatest?: boolean
+}
 
 export interface TopicReaderOptions {
   readonly topic: string
@@ -65,6 +74,7 @@ export class TopicReader {
   #leaders: readonly LedPartition[] | undefined
   #readAhead: ReadAhead | undefined
   #selected: OffsetLists | undefined
+  #latest: LatestRecords | undefined
   readonly brokers: ClusterClient
   readonly options: TopicReaderOptions
 
@@ -135,9 +145,14 @@ export class TopicReader {
     this.#readAhead = new ReadAhead(this.brokers, this.topicId, this.options.isolation, ranges)
   }
 
-  /** Limits the further reads to the records at these offsets, which an earlier read has found. */
-  restrictTo(offsets: OffsetLists): void {
+  /**
+   * Limits the further reads to the records at these offsets, which an earlier read has found.
+   *
+   * @param latest has their keys, so that a range that ends at the latest offset can replace compacted records
+   */
+  restrictTo(offsets: OffsetLists, latest?: LatestRecords): void {
     this.#selected = offsets
+    this.#latest = latest
   }
 
   /**
@@ -145,7 +160,7 @@ export class TopicReader {
    * @returns false if the visitor has stopped the read
    */
   async read(
-    range: OffsetRange,
+    range: LogRange,
     visit: Visit,
     pause?: Pause,
     options?: Pick<ScanOptions, 'maxFetchBytes' | 'skips'>,
@@ -156,16 +171,16 @@ export class TopicReader {
 
   /** Like {@link read}, for the records at some ascending offsets, which an earlier read has found. */
   async readOffsets(
-    range: OffsetRange,
+    range: LogRange,
     offsets: readonly number[] | Float64Array,
     visit: Visit,
     pause?: Pause,
     options?: Pick<ScanOptions, 'maxFetchBytes' | 'skips'>,
   ): Promise<boolean> {
     let next = offsets.findLastIndex((offset) => offset < range.from) + 1
-    let missing = 0
+    const missing = new Set<number>()
     const advanceTo = (offset: number): void => {
-      for (; next < offsets.length && offsets[next]! < offset; next++) missing++
+      for (; next < offsets.length && offsets[next]! < offset; next++) missing.add(offsets[next]!)
     }
     const visitSelected: Visit = (batch, at, record) => {
       advanceTo(record.offset)
@@ -174,51 +189,106 @@ export class TopicReader {
       return visit(batch, at, record)
     }
     // A skipped record would count as missing.
-    const isComplete = await this.#readAll(range, visitSelected, pause, {
-      ...options,
-      skips: undefined,
-      // The read that has found the offsets has counted the omitted records.
-      onOmitted: undefined,
-    })
+    const isComplete = await this.#readAll(
+      { ...range, endsAtLatest: false },
+      visitSelected,
+      pause,
+      {
+        ...options,
+        skips: undefined,
+        // The read that has found the offsets has counted the omitted records.
+        onOmitted: undefined,
+      },
+    )
     if (isComplete) advanceTo(range.to)
-    if (missing > 0) {
-      this.reportLoss(
-        `${partitionName(range)} has lost ${counted(missing, 'selected record')} during the read, as through compaction. Repeat the command`,
-      )
-    }
+    if (missing.size === 0) return isComplete
+    if (isComplete && range.endsAtLatest && this.#latest !== undefined)
+      return this.#readNewer(range, this.#latest.keysAt(range.partition, missing), visit, pause)
+    this.reportLoss(
+      `${partitionName(range)} has lost ${counted(missing.size, 'selected record')} during the read, as through compaction. Repeat the command`,
+    )
     return isComplete
   }
 
-  async #readAll(
-    range: OffsetRange,
+  /** Visits the first record after a range for each of these keys. A deleted key has none, or a tombstone. */
+  async #readNewer(
+    range: LogRange,
+    keys: Set<string>,
+    visit: Visit,
+    pause?: Pause,
+  ): Promise<boolean> {
+    const { topic, partition } = range
+    const to = offsetIn(await this.offsetsAt(LATEST, this.options.isolation), topic, partition)
+    this.endEpochs.set(partition, -1)
+    const visitNewer: Visit = (batch, at, record) => {
+      const isWanted = record.key !== null && keys.delete(keyName(record.key))
+      return isWanted && record.value !== null ? visit(batch, at, record) : true
+    }
+    return this.#readAll({ ...range, from: range.to, to }, visitNewer, pause)
+  }
+
+  #readAll(
+    range: LogRange,
     visit: Visit,
     pause?: Pause,
     options?: Pick<ScanOptions, 'maxFetchBytes' | 'skips' | 'onOmitted'>,
   ): Promise<boolean> {
-    const { isolation, onDamage } = this.options
+    return this.scan(range, (scan) => scan.read(visit, pause), options)
+  }
+
+  /**
+   * Runs a scan to the end of a range, as {@link read} does.
+   *
+   * @param advance reads from the scan, and is called again after an empty response. It returns false to stop
+   */
+  async scan(
+    range: LogRange,
+    advance: (scan: PartitionScan) => Promise<boolean>,
+    options?: ScanOptions,
+  ): Promise<boolean> {
+    const { isolation, onDamage, warn } = this.options
+    const movingEnd = range.endsAtLatest ? new MovingEnd(range.to) : undefined
+    const onDeleted = (deleted: OffsetRange): void => {
+      if (range.startsAtEarliest) warn(deletionWarning(deleted))
+      else this.reportLoss(deletionWarning(deleted))
+    }
     const scan = new PartitionScan(this.brokers, range, {
       onOmitted: this.omitted.get(range.partition)?.listenerAt(range.from),
+      onDeleted,
       ...options,
       prefetched: (await this.#readAhead?.take(range)) ?? [],
       topicId: this.topicId,
       isolation,
       times: testedRange(this.options.times),
+      movingEnd,
       onDamage,
-      onDeleted: (deleted) => this.reportLoss(deletionWarning(deleted)),
     })
+    const isComplete = await this.#runScan(scan, advance)
+    if (isComplete && movingEnd?.isOvertaken) {
+      this.reportLoss(
+        `${partitionName(range)} is rewritten and compacted faster than it is read, so keys can be missing. Read it faster, or raise its min.compaction.lag.ms`,
+      )
+    }
+    return isComplete
+  }
+
+  async #runScan(
+    scan: PartitionScan,
+    advance: (scan: PartitionScan) => Promise<boolean>,
+  ): Promise<boolean> {
     // A new leader, or one that reads from tiered storage, can respond without records for a while.
     let emptyResponses = 0
     while (emptyResponses < MAX_EMPTY_RESPONSES) {
       const { offset } = scan
-      const isComplete = await scan.read(visit, pause)
+      const isComplete = await advance(scan)
       await this.#checkEpoch(scan)
       if (!isComplete) return false
-      if (scan.offset >= range.to || (await this.#isRestCompacted(scan))) return true
+      if (scan.offset >= scan.end || (await this.#isRestCompacted(scan))) return true
       emptyResponses = scan.offset > offset ? 1 : emptyResponses + 1
       await sleep(this.brokers.clock, EMPTY_BACKOFF_MS)
     }
     this.reportLoss(
-      `skipped ${offsetsText({ ...range, from: scan.offset })}, for which the leader returns no records. Unless compaction has removed them, repeat the command`,
+      `skipped ${offsetsText({ ...scan.range, from: scan.offset, to: scan.end })}, for which the leader returns no records. Unless compaction has removed them, repeat the command`,
     )
     return true
   }
@@ -230,7 +300,9 @@ export class TopicReader {
   }
 
   /** Reports a log that was truncated ahead of the scan, and has grown again. */
-  async #checkEpoch({ range, lastEpoch }: PartitionScan): Promise<void> {
+  async #checkEpoch({ range, end, lastEpoch }: PartitionScan): Promise<void> {
+    // The records after the first end can have any later epoch.
+    if (end > range.to) this.endEpochs.set(range.partition, -1)
     const endEpoch = this.endEpochs.get(range.partition) ?? -1
     if (endEpoch < 0 || lastEpoch <= endEpoch) return
     this.endEpochs.set(range.partition, lastEpoch)
@@ -244,18 +316,18 @@ export class TopicReader {
   }
 
   /** Whether the next batch starts after the range. @throws KafkaError if the log has become shorter */
-  async #isRestCompacted({ range, offset }: PartitionScan): Promise<boolean> {
+  async #isRestCompacted({ range, offset, end: to }: PartitionScan): Promise<boolean> {
     const { topic, partition } = range
     // A new leader rejects ListOffsets until it has reached the former high watermark (KIP-207).
     const end = offsetIn(await this.offsetsAt(LATEST), topic, partition)
-    if (end < range.to) throw new TruncationError(range, end, Math.min(end, offset))
+    if (end < to) throw new TruncationError(range, end, Math.min(end, offset))
     const leader = this.brokers.leader(topic, partition)
     const limits = { isolation: 'read_uncommitted', maxBytes: 1 } as const
     const position = { topic, topicId: this.topicId, partition, offset }
     // The next fetch of the scan handles any error.
     const fetched = await fetchPartition(leader, position, limits).catch(() => undefined)
     if (!fetched?.records || fetched.records.length < HEADER_SIZE) return false
-    return baseOffset(fetched.records, 0) >= range.to
+    return baseOffset(fetched.records, 0) >= to
   }
 
   async #findLeaders(): Promise<LedPartition[]> {

@@ -5,8 +5,9 @@ export const requests = {
   UNKNOWN_SERVER_ERROR: {
     meaning: 'The broker encountered an unexpected error.',
     cause:
-      'A bug in the broker, or a request that it did not expect. See the broker log for details.',
-    reaction: 'The client reports the error. Retrying rarely helps.',
+      'A failed read from tiered storage, a bug in the broker, or a request that it did not expect. See the broker log for details.',
+    reaction:
+      'A consumer fetches again. For other requests, the client reports the error, and retrying rarely helps.',
   },
   NONE: {
     meaning: 'No error.',

@@ -79,7 +79,8 @@ class PartitionCursor {
       }
     }
     try {
-      await reader.read({ ...range, from }, visit, flush, {
+      // A cursor cannot resume beyond the end of its range.
+      await reader.read({ ...range, from, endsAtLatest: false }, visit, flush, {
         maxFetchBytes: MAX_FETCH_BYTES,
         skips: selector.createSkipper(),
       })

@@ -1,6 +1,7 @@
 import { parseTimeOfDay } from '../../../../util/time-of-day.ts'
 import { END, FIRST, type Position } from '../../../admin/position.ts'
 import type { TimeRange } from '../../../cluster-client/consumer/time-range.ts'
+import type { LogRange } from '../../../cluster-client/consumer/topic-reader.ts'
 import { UsageError } from '../../parsing/usage.ts'
 import { parsePosition } from '../../parsing/values.ts'
 import type { ReadCall } from './options.ts'
@@ -60,6 +61,16 @@ export const timesOf = ({ from, until = END }: RecordRange): TimeRange => ({
 /** Returns the times with which the records are compared. */
 export const selectedTimes = (range: RecordRange): TimeRange =>
   range.isByPosition ? {} : timesOf(range)
+
+/** Returns the bounds that the user has left to the log, which move with it. */
+export const openBounds = ({
+  from,
+  shift,
+  until = END,
+}: RecordRange): Pick<LogRange, 'startsAtEarliest' | 'endsAtLatest'> => ({
+  startsAtEarliest: shift === 0 && (from === FIRST || ('offset' in from && from.offset === 0)),
+  endsAtLatest: until === END,
+})
 
 /** Whether a start such as `10:30` could be a time of day, as well as a range of offsets. */
 const isAmbiguous = (call: ReadCall, text: string): boolean =>

@@ -147,7 +147,8 @@ function checkOptions(call: ReadCall): void {
 /** @param awaitsLeadersLater whether to omit the partitions without a leader, as a group that follows does */
 async function openTopics(reading: Reading, awaitsLeadersLater = false): Promise<OpenTopics> {
   const { call, set, range, topic, follows, warn } = reading
-  const restrict = (all: TopicRanges) => (call.has('latest-per-key') ? restrictToLatest(all) : all)
+  const restrict = (all: TopicRanges) =>
+    call.has('latest-per-key') ? restrictToLatest(all, range) : all
   if (topic !== undefined) {
     const { brokers, options } = topic.reader
     return { brokers, options, set, opened: [await restrict(topic)] }

@@ -130,6 +130,8 @@ async function openSource(
       ...each,
       from: Math.max(selected.from, firstOffset),
       to: Math.min(selected.to, each.to),
+      startsAtEarliest: false,
+      endsAtLatest: false,
       hasOpenTransaction: each.hasOpenTransaction && !selection.isFixed,
     }
   })

@@ -16,6 +16,7 @@ import {
 import { findRecord, skipOlder } from '../../../cluster-client/consumer/record-search.ts'
 import { testedRange } from '../../../cluster-client/consumer/time-range.ts'
 import type {
+  LogRange,
   TopicReader,
   TopicReaderOptions,
 } from '../../../cluster-client/consumer/topic-reader.ts'
@@ -38,7 +39,7 @@ export interface ReadReports {
   readonly onCorrupt?: DamageAction
 }
 
-export interface PartitionRange extends OffsetRange {
+export interface PartitionRange extends LogRange {
   /** Whether an open transaction ends the range early. */
   readonly hasOpenTransaction: boolean
 }

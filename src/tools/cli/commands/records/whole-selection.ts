@@ -7,7 +7,7 @@ import { TopicReader } from '../../../cluster-client/consumer/topic-reader.ts'
 import type { CommandContext } from '../../context/command.ts'
 import type { Flag } from '../../parsing/options.ts'
 import type { ReadOptions } from './options.ts'
-import type { RecordRange } from './record-range.ts'
+import { openBounds, type RecordRange } from './record-range.ts'
 import { openTransactionsIn, readOptions, resolveRanges, type TopicRanges } from './topic-ranges.ts'
 
 type SelectionCall = CommandContext<ReadOptions & { 'allow-incomplete': Flag }>
@@ -35,7 +35,8 @@ export async function openSelection(
   const { brokers } = await call.kafka()
   const reader = await TopicReader.open(brokers, { ...options, topic: call.args[0]! })
   const waitMs = isStrict && awaitsTransactions ? RETRY_TIMEOUT_MS : 0
-  return { reader, ranges: await resolveRanges(reader, range, waitMs) }
+  const ranges = await resolveRanges(reader, range, waitMs)
+  return { reader, ranges: ranges.map((each) => ({ ...each, ...openBounds(range) })) }
 }
 
 /**
