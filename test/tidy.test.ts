@@ -53,6 +53,7 @@ const SUBFOLDERS: Record<string, readonly string[]> = {
     'checks',
     'image',
     'seed',
+    'clone',
     'faults',
     'options',
     'project',

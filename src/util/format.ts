@@ -34,6 +34,14 @@ function sexagesimal(amount: number, largeUnit: string, unit: string): string {
   return `${Math.floor(rounded / 60)} ${largeUnit}${rest === 0 ? '' : ` ${rest} ${unit}`}`
 }
 
+export const SIZE_PREFIXES: readonly string[] = ['', 'k', 'M', 'G', 'T']
+
+/** Formats a size as `512 B` or `1.5 GB`. */
+export function sizeText(bytes: number): string {
+  const power = Math.min(Math.floor(Math.log10(Math.max(1, bytes)) / 3), SIZE_PREFIXES.length - 1)
+  return `${Number((bytes / 1000 ** power).toFixed(1))} ${SIZE_PREFIXES[power]}B`
+}
+
 /** Truncates a text that exceeds `maxLength`, and then ends it with an ellipsis. */
 export const excerpt = (text: string, maxLength: number): string =>
   text.length > maxLength ? `${text.slice(0, maxLength)}…` : text

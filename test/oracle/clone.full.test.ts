@@ -1,5 +1,6 @@
 // @tools latest-kafka kcat
-// @timeout 600
+// @weight 2
+// @timeout 900
 
 import { execFile } from 'node:child_process'
 import { join } from 'node:path'
@@ -7,13 +8,21 @@ import { promisify } from 'node:util'
 import { type Test, t } from '#tap'
 import { startBroker } from '../../src/index.ts'
 import { RemoteSchemas } from '../../src/tools/schema-registry/remote-schemas.ts'
-import { startApacheKafka } from '../support/apache-kafka/apache-kafka.ts'
 import { launchWithZooKeeper } from '../support/apache-kafka/zookeeper.ts'
+import { kafkaAt } from '../support/client/kafka-fixture.ts'
+import { clientOf, producerOf } from '../support/clients/kafkajs.ts'
 import { evolvedSchema, HISTORY_PARTITIONS, writeHistory } from '../support/clone-history.ts'
 import { commandLine } from '../support/command-line.ts'
 import { samsa } from '../support/samsa-command.ts'
 import { temporaryDirectory } from '../support/teardown.ts'
 import { until } from '../support/until.ts'
+import {
+  BUSY_PARTITIONS,
+  BusySource,
+  type BusyTopics,
+  type SecuredKafka,
+  startSecuredKafka,
+} from './support/busy-source.ts'
 
 const STARTING_MS = 120_000
 const SEEDS = [1, 2, 3]
@@ -25,11 +34,22 @@ const PROPERTIES = {
   'transaction.state.log.num.partitions': 2,
 }
 const COMPACTED = ['cleanup.policy=compact', 'segment.ms=20', 'min.cleanable.dirty.ratio=0.01']
+/** An offset of a data record in the busy topics. No later one is trimmed. */
+const COMMITTED_OFFSET = 52
 
 interface Offsets {
   readonly partition: number
   readonly logStartOffset: number
   readonly lastStableOffset: number
+}
+
+interface Consumed {
+  readonly partition: number
+  readonly offset: number
+  readonly key: string
+  readonly payload: string | null
+  /** Names and values, alternating. */
+  readonly headers: readonly string[]
 }
 
 function commandsOn(t: Test, bootstrap: string) {
@@ -51,11 +71,14 @@ async function consume(bootstrap: string, topic: string, isolation: string) {
   const { stdout } = await promisify(execFile)('kcat', args, {
     encoding: 'latin1',
     timeout: 30_000,
+    // kcat handles SIGTERM, and can then wait for a broker forever.
+    killSignal: 'SIGKILL',
+    maxBuffer: 2 ** 26,
   })
   return stdout
     .split('\n')
     .filter((line) => line !== '')
-    .map((line): { partition: number; offset: number } => ({ ...JSON.parse(line), broker: 0 }))
+    .map((line): Consumed => ({ ...JSON.parse(line), broker: 0 }))
     .sort((a, b) => a.partition - b.partition || a.offset - b.offset)
 }
 
@@ -130,6 +153,93 @@ async function compareClones(t: Test, bootstrap: string): Promise<void> {
   t.ok(openTransactions > 0, 'a history ends with an open transaction')
 }
 
+const stepOf = ({ headers }: Consumed): number => Number(headers[1])
+const contentOf = (record: Consumed): string => `${stepOf(record)} ${record.key} ${record.payload}`
+
+function latestValues(records: readonly Consumed[]): Record<string, string> {
+  const latest = new Map(records.map((record) => [record.key, record]))
+  const present = [...latest].filter(([, { payload }]) => payload !== null)
+  return Object.fromEntries(present.map(([key, record]) => [key, contentOf(record)]))
+}
+
+/** Checks that each partition of a clone has a state of the source, from a time after a transaction. */
+async function compareWithHistory(
+  t: Test,
+  source: string,
+  seed: string,
+  topics: BusyTopics,
+  minStep: number,
+) {
+  await using copy = await startBroker({ seed })
+  const history = await consume(source, topics.history, 'read_committed')
+  const compacted = await consume(copy.bootstrapServers, topics.compacted, 'read_committed')
+  const trimmed = await consume(copy.bootstrapServers, topics.trimmed, 'read_committed')
+  for (let partition = 0; partition < BUSY_PARTITIONS; partition++) {
+    const own = (records: readonly Consumed[]) =>
+      records.filter((each) => each.partition === partition)
+    const historyFor = (records: readonly Consumed[]) => {
+      const lastStep = Math.max(minStep, ...own(records).map(stepOf))
+      return own(history).filter((each) => stepOf(each) <= lastStep)
+    }
+    t.strictSame(latestValues(own(compacted)), latestValues(historyFor(compacted)), 'every key')
+    const events = own(trimmed).map(contentOf)
+    t.strictSame(events, historyFor(trimmed).slice(-events.length).map(contentOf), 'no gap')
+    t.ok(own(trimmed)[0]!.offset <= COMMITTED_OFFSET, "the group's next record")
+  }
+}
+
+async function compareBusyClones(
+  t: Test,
+  { operator, serviceOptions }: SecuredKafka,
+  seed: number,
+) {
+  const run = commandsOn(t, operator)
+  const topics = {
+    compacted: `b${seed}.table`,
+    trimmed: `b${seed}.events`,
+    history: `history${seed}`,
+  }
+  const shape = `-p ${BUSY_PARTITIONS} --replicas 2`
+  await run(`topics create ${topics.compacted} ${shape} --set ${COMPACTED.join(' --set ')}`)
+  await run(`topics create ${topics.trimmed} ${topics.history} ${shape}`)
+  await run(
+    `acls create --principal service --operation read --operation describe --topic b${seed}. --pattern prefixed`,
+  )
+  await run(`acls create --principal service --operation read --group busy${seed}`)
+  const producer = producerOf(clientOf(operator, 20), {
+    transactionalId: `busy${seed}`,
+    retry: { retries: 100, initialRetryTime: 5, maxRetryTime: 100 },
+  })
+  await producer.connect()
+  try {
+    const source = new BusySource((await kafkaAt(t, operator)).brokers, producer, topics, seed)
+    await source.fill()
+    await run(
+      `groups commit busy${seed} ${topics.compacted}=${COMMITTED_OFFSET} ${topics.trimmed}=${COMMITTED_OFFSET}`,
+    )
+    for (const [index, selection] of [`--groups busy${seed}`, `--topics b${seed}.*`].entries()) {
+      const directory = join(temporaryDirectory(t), 'clone')
+      const { lastCommitted, leaderMoves } = source
+      // A transaction's markers follow its commit.
+      await until(async () => {
+        const all = await Promise.all(
+          [topics.compacted, topics.trimmed].map((each) => run(`topics describe ${each}`)),
+        )
+        return all
+          .flatMap(({ partitions }) => partitions)
+          .every((each) => each.lastStableOffset === each.logEndOffset)
+      }, 'the markers')
+      const line = `clone ${directory} ${selection} --max-rate 60kB ${serviceOptions}`
+      const maxTrim = (COMMITTED_OFFSET * (index + 1)) / 2
+      await source.disturb(commandLine(t).run(line.split(' ')), maxTrim)
+      t.ok(source.leaderMoves > leaderMoves, 'the leaders have moved')
+      await compareWithHistory(t, operator, directory, topics, lastCommitted)
+    }
+  } finally {
+    await producer.disconnect()
+  }
+}
+
 const hasBrokers = (t: Test, address: string, count: number) =>
   until(
     () =>
@@ -145,14 +255,21 @@ const hasBrokers = (t: Test, address: string, count: number) =>
   )
 
 t.test('a clone of Apache Kafka has the same records', async (t) => {
-  const kafka = await startApacheKafka({
-    directory: temporaryDirectory(t),
-    heap: '384m',
-    properties: PROPERTIES,
+  const kafka = await startSecuredKafka(t, PROPERTIES)
+  await hasBrokers(t, kafka.operator, 2)
+  await t.test('configs set prints the new value', async (t) => {
+    const name = 'log.cleaner.backoff.ms'
+    const printedBy = async (line: string) => {
+      const { configs } = await commandsOn(t, kafka.operator)(line)
+      return configs.find((each: { name: string }) => each.name === name)?.value
+    }
+    for (const value of ['101', '102', '103', '104', '105', '106'])
+      t.equal(await printedBy(`configs set broker 2 ${name}=${value}`), value)
+    t.equal(await printedBy(`configs unset broker 2 ${name}`), undefined)
   })
-  t.teardown(() => kafka.stop('SIGKILL'))
-  await hasBrokers(t, kafka.bootstrapServers, 1)
-  await compareClones(t, kafka.bootstrapServers)
+  await t.test('on a quiet cluster', (t) => compareClones(t, kafka.operator))
+  for (const seed of SEEDS)
+    await t.test(`on a busy cluster, seed ${seed}`, (t) => compareBusyClones(t, kafka, seed))
 })
 
 t.test('the commands work through each broker of Apache Kafka 3.9 with ZooKeeper', async (t) => {

@@ -63,6 +63,12 @@ export const OWNER_ONLY = 0o600
 const OWNER_BITS = 0o700
 const GROUP_AND_OTHER_BITS = 0o077
 
+/** Appends to a file. Only its owner can read a new one. */
+export const appendPrivateFile = (path: string, data: Buffer): Promise<void> =>
+  fs.promises.appendFile(path, data, { mode: OWNER_ONLY })
+
+export const removeFile = (path: string): void => fs.rmSync(path)
+
 /** Atomically creates or replaces a file that only its owner can read. */
 export function writePrivateFile(path: string, text: string | Buffer): void {
   const temporary = `${path}.tmp`

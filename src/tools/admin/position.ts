@@ -58,17 +58,23 @@ export async function previewPosition(
   return { ...next, offset: resolved.offset }
 }
 
-/** Returns the log start offset and the high watermark of each partition. @throws KafkaError */
+/**
+ * Returns the log start offset and the high watermark of each partition.
+ *
+ * @param isolationLevel `READ_COMMITTED` selects the last stable offset as the end
+ * @throws KafkaError
+ */
 export async function boundsOf(
   brokers: ClusterClient,
   partitions: readonly TopicPartition[],
+  isolationLevel?: number,
 ): Promise<OffsetRange[]> {
   const names = new Set(partitions.map(partitionName))
   return brokers.withFailover(async () => {
     const topics = await brokers.topics([...new Set(partitions.map(({ topic }) => topic))])
     const led = partitionsIn(topics).filter((each) => names.has(partitionName(each)))
     const starts = await queryLeaders(brokers, led, timestampQuery(EARLIEST))
-    const ends = await queryLeaders(brokers, led, timestampQuery(LATEST))
+    const ends = await queryLeaders(brokers, led, timestampQuery(LATEST, isolationLevel))
     return partitions.map(({ topic, partition }) => {
       const [from, to] = [offsetIn(starts, topic, partition), offsetIn(ends, topic, partition)]
       return { topic, partition, from, to }

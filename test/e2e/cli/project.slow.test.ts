@@ -158,7 +158,7 @@ t.test(
         },
       },
     })
-    const from = ['init', '--from', source.bootstrapServers, '--topics', 'shop.*|_.*']
+    const from = ['init', '--from', source.bootstrapServers, '--topics', 'shop.*,*s*']
     const args = [...from, '--schema-registry', source.schemaRegistry!.url]
     const directory = directoryWith(t, {})
     const { stdout } = await samsa(t, directory, ...args)

@@ -82,7 +82,7 @@ async function writeClone(t: Test) {
   const { source, expected } = await startSource(t)
   const root = temporaryDirectory(t)
   const clone = join(root, 'incident')
-  const selection = ['--topics=orders|jobs|payments', '--groups=billing', '--from=earliest']
+  const selection = ['--topics=orders,jobs,payments', '--groups=billing', '--from=earliest']
   const args = [OLD_MAIN, 'clone', clone, `--bootstrap=${source.bootstrapServers}`, ...selection]
   t.has(await run(process.execPath, args), { code: 0 })
   return { root, clone, expected }

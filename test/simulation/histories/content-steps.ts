@@ -111,7 +111,7 @@ export async function takeClone(world: World, g: Generator): Promise<void> {
   const copy = cloneOf(contents, topics, groups, startsAtGroups)
   const clone = { name, contents: withReplicasOf(world.model.brokers, copy) }
   const selection = [
-    `--topics=${topics.join('|')}`,
+    `--topics=${topics.join()}`,
     ...groups.map((groupId) => `--groups=${groupId}`),
     ...(startsAtGroups ? [] : ['--from=earliest']),
   ]

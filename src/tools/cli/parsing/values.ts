@@ -1,5 +1,6 @@
 import { durationMs } from '../../../util/duration.ts'
 import { END, FIRST, type Position } from '../../admin/position.ts'
+import { splitTopicList } from '../../cluster-client/topic-selection.ts'
 import {
   parsePosition as parseTypedPosition,
   resemblesTimestamp,
@@ -17,6 +18,15 @@ export function parsePosition(option: string, text: string, nowMs: number): Posi
   const position = parseUsage(() => parseTypedPosition(`--${option}`, text, nowMs))
   if (!('edge' in position)) return position
   return position.edge === 'oldest' ? FIRST : END
+}
+
+/** Parses the names and patterns of `--topics`. @throws UsageError, as for a regular expression */
+export function parseTopics(text: string): string[] {
+  const selectors = splitTopicList(text)
+  if (selectors.length > 0 && selectors.every((each) => /^[\w.*?-]+$/.test(each))) return selectors
+  throw new UsageError(
+    `--topics ${text}: expected names or patterns with commas between them, such as 'orders,shop.*'. * matches any text, and ? one character`,
+  )
 }
 
 /**

@@ -5,6 +5,7 @@ import { ErrorCode, KafkaError } from '../../../protocol/errors.ts'
 import type { LogRecord, SkipRecord } from '../../../protocol/records/index.ts'
 import { contentBytes } from '../../../protocol/records/record.ts'
 import { partitionName } from '../../../protocol/topic-partition.ts'
+import type { Mutex } from '../../../util/mutex.ts'
 import type { RouteOptions } from '../brokers.ts'
 import { EARLIEST, listOffset } from '../list-offsets.ts'
 import { namedError } from '../response-errors.ts'
@@ -64,8 +65,8 @@ export interface ScanOptions {
   readonly pace?: (bytes: number) => Promise<void>
   /** Shares requests with the concurrent scans that have this option. */
   readonly sharesRequests?: boolean
-  /** Keeps them shared under a quota, for a caller that needs every partition. */
-  readonly sharesQuota?: boolean
+  /** Orders their separate fetches under a quota, of which a connection cannot hold hundreds. */
+  readonly separateFetches?: Mutex
   /** The responses to the first fetches, from a `ReadAhead`. The scan removes them. */
   readonly prefetched?: FetchedPartition[]
   /** Omits records from `read` before they are decoded. The visitor must still reject those that it receives. */
@@ -166,10 +167,11 @@ export class PartitionScan {
   }
 
   async #request(position: FetchPosition): Promise<FetchedPartition> {
-    const { sharesRequests, sharesQuota, pace } = this.options
+    const { sharesRequests, separateFetches, pace } = this.options
     const maxWaitMs = this.#emptyAt === position.offset ? MAX_WAIT_MS : 0
     const limits = { isolation: this.#isolation, maxBytes: this.#fetchBytes, maxWaitMs }
-    if (sharesRequests) return fetchShared(this.brokers, position, { ...limits, sharesQuota }, pace)
+    if (sharesRequests)
+      return fetchShared(this.brokers, position, { ...limits, separateFetches }, pace)
     const leader = this.brokers.leader(position.topic, position.partition, this.#route)
     return (await fetchPartitions(leader, [position], limits))[0]!
   }

@@ -2,6 +2,7 @@
 
 import { ErrorCode } from '../../../protocol/errors.ts'
 import { LOG_OVERHEAD } from '../../../protocol/records/index.ts'
+import type { Mutex } from '../../../util/mutex.ts'
 import type { Brokers, PartitionQuery, RouteOptions } from '../brokers.ts'
 import { queryPartition } from '../partition-query.ts'
 import {
@@ -18,8 +19,8 @@ const MAX_RESPONSE_BYTES = 16 * 1024 * 1024
 export type Leaders = Pick<Brokers, 'leader' | 'queryLeader'>
 
 interface Limits extends Pick<FetchLimits, 'isolation' | 'maxBytes' | 'maxWaitMs'> {
-  /** Whether the shared request is repeated while a quota rejects it, so that all its partitions fail together. */
-  readonly sharesQuota?: boolean | undefined
+  /** Orders the separate fetches that replace a request which a quota has rejected. */
+  readonly separateFetches?: Mutex | undefined
 }
 
 interface SharedResult {
@@ -40,15 +41,12 @@ export function firstBatchBytes({ records }: FetchedPartition): number {
 const fetchQuery = ({
   isolation,
   maxWaitMs = 0,
-  sharesQuota = false,
 }: Limits): PartitionQuery<FetchPosition, SharedResult> => ({
-  key: `Fetch ${isolation} ${maxWaitMs} ${sharesQuota}`,
+  key: `Fetch ${isolation} ${maxWaitMs}`,
   send: async (leader, positions) => {
     const wantedBytes = positions.reduce((sum, { maxBytes }) => sum + maxBytes!, 0)
     const limits = { isolation, maxWaitMs, maxBytes: Math.min(wantedBytes, MAX_RESPONSE_BYTES) }
-    const results = sharesQuota
-      ? await fetchPartitions(leader, positions, limits)
-      : (await fetchOnce(leader, positions, limits)).results
+    const { results } = await fetchOnce(leader, positions, limits)
     if (results === undefined)
       return positions.map(() => ({ fetched: undefined, largestBatchBytes: 0 }))
     const largestBatchBytes = results.reduce((max, each) => Math.max(max, firstBatchBytes(each)), 0)
@@ -96,7 +94,8 @@ export async function fetchShared(
     const { fetched, largestBatchBytes } = result
     if (fetched === undefined) {
       const leader = brokers.leader(position.topic, position.partition, routeOf(position))
-      return (await fetchPartitions(leader, [position], limits))[0]!
+      const fetchAlone = () => fetchPartitions(leader, [position], limits)
+      return (await (limits.separateFetches?.run(fetchAlone) ?? fetchAlone()))[0]!
     }
     const hasResult = fetched.errorCode !== ErrorCode.NONE || firstBatchBytes(fetched) > 0
     if (hasResult || largestBatchBytes === 0) return fetched

@@ -4,8 +4,8 @@ import { registryOption } from '../common/record-options.ts'
 
 export const cloneOptions = {
   topics: {
-    value: 'REGEX',
-    help: 'Copy the topics whose whole name matches (default: those with offsets of --groups)',
+    value: 'PATTERN,...',
+    help: 'Copy these topics; * matches any text, and ? one character (default: those with offsets of --groups)',
     multiple: true,
   },
   groups: {
@@ -15,7 +15,7 @@ export const cloneOptions = {
   },
   from: {
     value: 'PLACE',
-    help: "Start at earliest, an offset, a date, @UNIX_MS, or a relative time such as '1h ago' (default: the offsets of --groups; earliest without one, and for a compacted topic)",
+    help: "Start at earliest, an offset, a date, @UNIX_MS, or a relative time such as '1h ago' (default: the offsets of --groups; earliest without one, and for a topic that may be compacted)",
   },
   until: { value: 'PLACE', help: 'Stop before this offset or time (default: latest)' },
   num: { value: 'N', help: 'Copy at most the first N offsets of each partition' },

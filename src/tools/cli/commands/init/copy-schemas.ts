@@ -1,5 +1,6 @@
 // Converts copied subjects to the seed and the schema files of a project.
 
+import { unusedName } from '../../../../util/file-names.ts'
 import { listed } from '../../../../util/format.ts'
 import { indentJson } from '../../../../util/json.ts'
 import {
@@ -13,7 +14,6 @@ import type { SubjectSource } from '../../../record-io/schemas/subject-history.t
 import type { SchemaType } from '../../../schema-registry/model.ts'
 import { referredSubject } from '../../../schema-registry/state/subject-name.ts'
 import { copySubjects, subjectsOfTopics } from './copy-subjects.ts'
-import { unusedName } from './file-names.ts'
 
 const EXTENSIONS: Readonly<Record<SchemaType, string>> = {
   AVRO: 'avsc',

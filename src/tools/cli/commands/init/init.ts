@@ -2,6 +2,7 @@ import yaml from 'yaml'
 import { namedPathType, writeNewFile } from '../../../../env/disk/host-files.ts'
 import { counted } from '../../../../util/format.ts'
 import { applyInOrder } from '../../../admin/changes.ts'
+import { type CopiedTopics, copyTopics } from '../../../embedded/clone/copy-topics.ts'
 import { loadProject } from '../../../embedded/project/project-file.ts'
 import { PROJECT_SCHEMA } from '../../../embedded/project/project-schema.ts'
 import { memoryStorage } from '../../../embedded/seed/seed-storage.ts'
@@ -10,10 +11,10 @@ import { LazyConnections } from '../../context/connections.ts'
 import { remoteRegistry } from '../../context/registry-address.ts'
 import { findProjectFile, PROJECT_FILE } from '../../discovery/project-discovery.ts'
 import { UsageError } from '../../parsing/usage.ts'
+import { parseTopics } from '../../parsing/values.ts'
 import { startTrial } from '../../start/trial-start.ts'
 import { escapeControls } from '../../terminal/terminal.ts'
 import { type CopiedSchemas, copySchemas } from './copy-schemas.ts'
-import { type CopiedTopics, copyTopics, topicPattern } from './copy-topics.ts'
 import type { InitCall } from './options.ts'
 
 const INSTALLED_SCHEMA = 'node_modules/samsa/docs/samsa.schema.json'
@@ -155,20 +156,15 @@ function schemaSections({
 }
 
 async function readTopics(
-  { isGiven, value }: InitCall,
+  { value }: InitCall,
   source: LazyConnections,
   hasRegistry: boolean,
 ): Promise<CopiedTopics> {
-  const pattern = topicPattern(value('topics') ?? '.*')
+  const text = value('topics')
+  const selectors = text === undefined ? { optional: ['*'] } : { required: parseTopics(text) }
   try {
-    const copied = await copyTopics((await source.kafka()).brokers, (name) => pattern.test(name), {
-      hasRegistry,
-      inheritsConfigs: true,
-    })
-    if (copied.topics.size > 0 || !isGiven('topics')) return copied
-    throw new Error(
-      `--topics ${value('topics')} matches no topic. It is a regular expression for the whole name, such as 'shop.*'`,
-    )
+    const { brokers } = await source.kafka()
+    return await copyTopics(brokers, selectors, { hasRegistry, inheritsConfigs: true })
   } finally {
     await source.close()
   }

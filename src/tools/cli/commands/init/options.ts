@@ -11,8 +11,8 @@ export const initOptions = {
     help: 'With --from, also copy the schemas of this registry, with their ids and versions',
   },
   topics: {
-    value: 'REGEX',
-    help: 'With --from, copy only the topics whose whole name matches, and their subjects',
+    value: 'PATTERN,...',
+    help: 'With --from, copy only these topics and their subjects; * matches any text, and ? one character',
   },
   'command-config': {
     value: 'FILE',

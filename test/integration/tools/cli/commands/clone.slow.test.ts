@@ -245,7 +245,7 @@ t.test('a range can start and end in a gap, and a batch can exceed a read', asyn
   writeFileSync(segment, damaged, { flag: 'r+' })
   await t.rejects(
     clone(t, source, '--topics', 'orders'),
-    /offset 10 of orders-0 does not match its CRC/,
+    /offsets 10 to 19 of orders-0 does not match its CRC .* --from or --until/,
   )
   await t.resolves(clone(t, source, '--topics', 'orders', '--from', '11'))
 })
@@ -341,10 +341,14 @@ t.test('a clone that is too large, or has wrong arguments, writes nothing', asyn
   source.faults.add({
     kind: 'error',
     api: 'Fetch',
-    error: 'OFFSET_OUT_OF_RANGE',
+    error: 'TOPIC_AUTHORIZATION_FAILED',
+    topic: 'orders',
     onCall: 2,
   })
-  await t.rejects(on(t, source, 'clone', directory, '--topics', 'orders'), /deleted records/)
+  await t.rejects(
+    on(t, source, 'clone', directory, '--topics', 'orders'),
+    /TOPIC_AUTHORIZATION_FAILED/,
+  )
   t.notOk(existsSync(directory), 'a failed copy is removed')
   const existing = temporaryDirectory(t)
   await t.rejects(on(t, source, 'clone', existing, '--topics', 'orders'), /already exists/)

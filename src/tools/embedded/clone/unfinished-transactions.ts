@@ -5,11 +5,8 @@ import {
   producerEpoch,
   producerId,
   recordsCount,
-} from '../../../../protocol/records/batch.ts'
-import {
-  buildEndTxnMarker,
-  ControlRecordType,
-} from '../../../../protocol/records/control-records.ts'
+} from '../../../protocol/records/batch.ts'
+import { buildEndTxnMarker, ControlRecordType } from '../../../protocol/records/control-records.ts'
 
 interface Transaction {
   readonly producerEpoch: number

@@ -1,15 +1,12 @@
-import type { ConfigTable } from '../../../../metadata/config/config-def.ts'
-import { parseKey } from '../../../../metadata/config/parse.ts'
-import { ConfigResourceType } from '../../../../metadata/config/resource.ts'
-import { schemaValidationConfigs } from '../../../../metadata/config/schema-validation.ts'
-import { topicConfigs } from '../../../../metadata/config/topic-configs.ts'
-import { ErrorCode, KafkaError } from '../../../../protocol/errors.ts'
-import { listed } from '../../../../util/format.ts'
-import { mapInBatches } from '../../../../util/map-in-batches.ts'
-import { byName, type ConfigEntry, ConfigSource, describeConfigs } from '../../../admin/configs.ts'
-import type { ClusterClient } from '../../../cluster-client/cluster-client.ts'
-import { hasInternalName } from '../../../cluster-client/topic-selection.ts'
-import { UsageError } from '../../parsing/usage.ts'
+import type { ConfigTable } from '../../../metadata/config/config-def.ts'
+import { parseKey } from '../../../metadata/config/parse.ts'
+import { schemaValidationConfigs } from '../../../metadata/config/schema-validation.ts'
+import { topicConfigs } from '../../../metadata/config/topic-configs.ts'
+import { listed } from '../../../util/format.ts'
+import { mapInBatches } from '../../../util/map-in-batches.ts'
+import { byName, type ConfigEntry, ConfigSource, visibleTopicConfigs } from '../../admin/configs.ts'
+import type { ClusterClient } from '../../cluster-client/cluster-client.ts'
+import { hasInternalName, matchesTopicPattern } from '../../cluster-client/topic-selection.ts'
 
 const KNOWN_CONFIGS: ConfigTable = { ...topicConfigs, ...schemaValidationConfigs }
 const REPLICATION_CONFIG = /^min\.insync\.replicas$|\.replication\.throttled\.replicas$/
@@ -21,6 +18,13 @@ interface CopiedTopic {
   readonly configs?: Readonly<Record<string, string>>
 }
 
+/** Names and patterns of topics. */
+interface TopicSelectors {
+  /** Each must select a topic that can be copied. */
+  readonly required?: readonly string[]
+  readonly optional?: readonly string[]
+}
+
 interface CopyOptions {
   readonly hasRegistry: boolean
   /** Whether a value from a broker setting stays a broker setting. Otherwise, it becomes a topic config. */
@@ -30,16 +34,22 @@ interface CopyOptions {
 export interface CopiedTopics {
   readonly topics: ReadonlyMap<string, CopiedTopic>
   readonly replicationFactors: ReadonlyMap<string, number>
+  /** The topics on which the user lacks the DescribeConfigs permission. */
+  readonly withUnknownConfigs: ReadonlySet<string>
   /** The broker settings that the topics inherit, where the source does not use the default. */
   readonly config: Readonly<Record<string, string>>
   /** Sentences about the omitted topics and configs. */
   readonly notes: readonly string[]
 }
 
-/** Reads the partition counts and explicit configs of a cluster's topics, as a seed for one broker. */
+/**
+ * Reads the partition counts and explicit configs of a cluster's topics, as a seed for one broker.
+ *
+ * @throws Error if a required name or pattern selects no topic
+ */
 export async function copyTopics(
   cluster: ClusterClient,
-  isSelected: (name: string) => boolean,
+  { required = [], optional = [] }: TopicSelectors,
   { hasRegistry, inheritsConfigs }: CopyOptions,
 ): Promise<CopiedTopics> {
   /** The affected topics, by a description of the omission. */
@@ -49,8 +59,10 @@ export async function copyTopics(
   }
   const selected: { name: string; partitions: number }[] = []
   const replicationFactors = new Map<string, number>()
-  for (const { name, isInternal, partitions } of await cluster.topics()) {
-    if (name === null || !isSelected(name)) continue
+  const selectors = [...required, ...optional]
+  const all = await cluster.withFailover(() => cluster.topics())
+  for (const { name, isInternal, partitions } of all) {
+    if (name === null || !selectors.some((each) => matchesTopicPattern(name, each))) continue
     if (isInternal || hasInternalName(name)) omit('internal topics', name)
     else if (partitions.length === 0) omit('topics without partitions', name)
     else {
@@ -58,13 +70,24 @@ export async function copyTopics(
       replicationFactors.set(name, partitions[0]!.replicaNodes.length)
     }
   }
+  const unmatched = required.find(
+    (each) => !selected.some(({ name }) => matchesTopicPattern(name, each)),
+  )
+  if (unmatched !== undefined) {
+    throw new Error(
+      `--topics ${unmatched} matches no topic that is not internal, and that this user can describe. In a pattern, * matches any text, and a dot only a dot`,
+    )
+  }
   const config: Record<string, string> = {}
+  const withUnknownConfigs = new Set<string>()
   const topics = await mapInBatches(selected.sort(byName), async ({ name, partitions }) => {
-    const entries = await explicitConfigs(cluster, name)
-    if (entries === undefined)
+    const entries = await visibleTopicConfigs(cluster, name)
+    if (entries === undefined) {
+      withUnknownConfigs.add(name)
       omit('all configs, because the DescribeConfigs permission is missing', name)
+    }
     const configs: Record<string, string> = {}
-    for (const entry of entries ?? []) {
+    for (const entry of (entries ?? []).filter(isExplicit).sort(byName)) {
       const reason = reasonToOmit(entry, hasRegistry)
       if (reason !== undefined) omit(`${entry.name}, because ${reason}`, name)
       else if (entry.configSource === ConfigSource.DYNAMIC_TOPIC_CONFIG)
@@ -78,31 +101,12 @@ export async function copyTopics(
     return [name, { partitions, ...(Object.keys(configs).length > 0 && { configs }) }] as const
   })
   const notes = [...omissions].map(([what, names]) => `omitted ${what}: ${listed(names.sort())}`)
-  return { topics: new Map(topics), replicationFactors, config, notes }
+  return { topics: new Map(topics), replicationFactors, withUnknownConfigs, config, notes }
 }
 
-/** @returns undefined if the user may not read them */
-async function explicitConfigs(
-  cluster: ClusterClient,
-  topic: string,
-): Promise<ConfigEntry[] | undefined> {
-  try {
-    const all = await describeConfigs(cluster.client, ConfigResourceType.TOPIC, topic)
-    return all
-      .filter(
-        (each) => each.configSource === ConfigSource.DYNAMIC_TOPIC_CONFIG || isInherited(each),
-      )
-      .sort(byName)
-  } catch (error) {
-    const isDenied =
-      error instanceof KafkaError && error.code === ErrorCode.TOPIC_AUTHORIZATION_FAILED
-    if (isDenied) return undefined
-    throw error
-  }
-}
-
-/** Tests whether a broker setting gives a topic another value than samsa's default. */
-function isInherited({ name, value, configSource }: ConfigEntry): boolean {
+/** Tests whether a topic has its own value, or a broker setting gives it another one than samsa's default. */
+function isExplicit({ name, value, configSource }: ConfigEntry): boolean {
+  if (configSource === ConfigSource.DYNAMIC_TOPIC_CONFIG) return true
   const key = KNOWN_CONFIGS[name]
   // Kafka reports the default as the source of a value from log.retention.hours or log.roll.hours.
   const isDefault = configSource === ConfigSource.DEFAULT_CONFIG && !HOURS_CONFIG.test(name)
@@ -126,14 +130,5 @@ export function reasonToOmit(
     return undefined
   } catch {
     return `samsa does not accept the value ${value}`
-  }
-}
-
-/** Parses `--topics`. A list with commas is accepted too. @throws UsageError */
-export function topicPattern(text: string): RegExp {
-  try {
-    return new RegExp(`^(?:${/[{[]/.test(text) ? text : text.replaceAll(',', '|')})$`)
-  } catch {
-    throw new UsageError(`--topics ${text}: expected a regular expression, such as 'shop.*'`)
   }
 }
