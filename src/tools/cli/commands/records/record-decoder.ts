@@ -165,7 +165,9 @@ export class RecordDecoder {
       const subject = `${this.options.topic}-${part}`
       const results = await decodedData(schemas, formats, subject, encoded, { withTypes, reader })
       if (encoded.every((each) => !each || hasSizeOfLong(each))) this.#reportLongs(results, part)
-      if (part === 'value' && reader === undefined) await this.#addSpanSchemas(results, subject)
+      // The id of a GUID's schema can belong to another context.
+      const byId = results.filter((_, i) => typeof encoded[i]?.schema === 'number')
+      if (part === 'value' && reader === undefined) await this.#addSpanSchemas(byId, subject)
       return results
     } catch (error) {
       // Without --schema-registry, decoding is best effort.
@@ -181,8 +183,6 @@ export class RecordDecoder {
     const { schemas } = await this.sources.store()
     for (const result of results) {
       if (result === undefined || 'problem' in result || !spans?.needs(result.schema.id)) continue
-      // The schema of a GUID has no id in the HTTP API.
-      if (result.schema.id === undefined) continue
       const schema = await schemas.schemaById(result.schema.id, { subject })
       await spans.add(result.schema.id, schema.schemaType, await schemas.source(schema))
     }
