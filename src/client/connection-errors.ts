@@ -1,4 +1,5 @@
 import { NetworkError } from '../env/net/network.ts'
+import type { TlsAdvice, TlsClient } from '../env/net/tls-client.ts'
 import { ErrorCode, KafkaError } from '../protocol/errors.ts'
 import type { ClientSecurity } from './authentication.ts'
 
@@ -16,7 +17,7 @@ export function describeConnectionError(
   }
   if (!(error instanceof NetworkError)) return undefined
   const { code, message } = error
-  const problem = describeCertificateError(error)
+  const problem = describeCertificateError(error, security?.tls)
   if (problem !== undefined) return problem
   if (code === 'EPROTO' && security?.tls !== undefined) {
     return `${message}; the listener may not use TLS`
@@ -36,15 +37,9 @@ function likelyCause({ message }: NetworkError, security: ClientSecurity | undef
     : 'check the broker log for the reason'
 }
 
-const UNTRUSTED = 'add the issuing CA to ssl.truststore.location'
-/** Suggested fixes by TLS error code. */
-const REMEDIES: Readonly<Record<string, string>> = {
-  CERT_HAS_EXPIRED: 'renew the broker certificate',
-  DEPTH_ZERO_SELF_SIGNED_CERT:
-    `${UNTRUSTED}. If the certificate has the same subject as its CA, OpenSSL treats it as self-signed: ` +
-    'reissue it with another subject, or add the certificate itself to the truststore',
-  ERR_TLS_CERT_ALTNAME_INVALID:
-    'connect with a host name from the certificate, or set ssl.endpoint.identification.algorithm to an empty string',
+const JAVA_ADVICE: TlsAdvice = {
+  trust: 'ssl.truststore.location',
+  skipHostCheck: 'set ssl.endpoint.identification.algorithm to an empty string',
 }
 const UNTRUSTED_CODES: ReadonlySet<string> = new Set([
   'SELF_SIGNED_CERT_IN_CHAIN',
@@ -53,9 +48,34 @@ const UNTRUSTED_CODES: ReadonlySet<string> = new Set([
 ])
 
 /** Explains why the server's certificate was rejected. Returns undefined for other errors. */
-export function describeCertificateError({ code, message }: NetworkError): string | undefined {
-  const remedy = UNTRUSTED_CODES.has(code) ? UNTRUSTED : REMEDIES[code]
+export function describeCertificateError(
+  { code, message }: Pick<NetworkError, 'code' | 'message'>,
+  tls?: Pick<TlsClient, 'advice'>,
+): string | undefined {
+  const remedy = remedyOf(code, tls?.advice ?? JAVA_ADVICE)
   return remedy && `server certificate rejected: ${message}; ${remedy}`
+}
+
+function remedyOf(code: string, { trust, skipHostCheck, place }: TlsAdvice): string | undefined {
+  const where = place === undefined ? '' : ` in ${place}`
+  const untrusted = `add the issuing CA to ${trust}${where}`
+  switch (code) {
+    case 'CERT_HAS_EXPIRED':
+    case 'CERT_REVOKED':
+      return 'renew the server certificate'
+    case 'UNABLE_TO_GET_CRL':
+    case 'CRL_HAS_EXPIRED':
+      return 'ssl.crl.location needs a current revocation list of each CA in the chain'
+    case 'DEPTH_ZERO_SELF_SIGNED_CERT':
+      return (
+        `${untrusted}. If the certificate has the same subject as its CA, OpenSSL treats it as self-signed: ` +
+        'reissue it with another subject, or add the certificate itself to the truststore'
+      )
+    case 'ERR_TLS_CERT_ALTNAME_INVALID':
+      return `connect with a host name from the certificate${skipHostCheck ? `, or ${skipHostCheck}${where}` : ''}`
+    default:
+      return UNTRUSTED_CODES.has(code) ? untrusted : undefined
+  }
 }
 
 /** Explains a disconnect on a connection that had already served other requests. */

@@ -20,6 +20,9 @@ export function namedPathType(path: string): 'file' | 'other' | undefined {
 export const isNamedDirectory = (path: string): boolean =>
   fs.existsSync(path) && fs.statSync(path).isDirectory()
 
+/** @throws NodeJS.ErrnoException */
+export const namedDirectoryEntries = (path: string): string[] => fs.readdirSync(path)
+
 /** Tests for a path such as `/dev/stdin`, which names a different file in each process. */
 export const isDescriptorPath = (path: string): boolean =>
   /^\/(dev\/(std(in|out|err)$|fd\/)|proc\/)/.test(resolve(path))

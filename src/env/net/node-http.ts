@@ -397,30 +397,3 @@ function listenerOf(host: string, port: number, ports: readonly LazyPort[]): Htt
     },
   }
 }
-
-/** The complete response to a form. */
-export interface FormResponse {
-  readonly status: number
-  readonly text: string
-}
-
-/**
- * Posts a form. Redirects are not followed, because the form may contain secrets.
- *
- * @throws Error if the request fails or times out
- */
-export async function postForm(
-  url: URL,
-  headers: Readonly<Record<string, string>>,
-  form: Readonly<Record<string, string>>,
-  timeoutMs: number,
-): Promise<FormResponse> {
-  const response = await fetch(url, {
-    method: 'POST',
-    headers: { accept: 'application/json', ...headers },
-    body: new URLSearchParams(form),
-    redirect: 'error',
-    signal: AbortSignal.timeout(timeoutMs),
-  })
-  return { status: response.status, text: await response.text() }
-}

@@ -6,7 +6,8 @@ import { type Network, NetworkError, type NetworkListener, type NetworkSocket } 
 import { listen, networkError } from './node-listen.ts'
 import { NodeSocket } from './node-socket.ts'
 import { shareLookups } from './shared-lookup.ts'
-import type { TlsClient, TlsServer } from './tls.ts'
+import type { TlsServer } from './tls.ts'
+import { type TlsClient, verificationOptions } from './tls-client.ts'
 
 /** Below this number of sockets, the open file limit is not even looked up. */
 const FEW_SOCKETS = 32
@@ -69,12 +70,11 @@ function connected(
   })
 }
 
-function tlsOptions(host: string, { context, checksHost }: TlsClient): ConnectionOptions {
+function tlsOptions(host: string, tls: TlsClient): ConnectionOptions {
   return {
-    secureContext: context(),
+    ...verificationOptions(tls),
     // SNI allows only host names, not IP addresses (RFC 6066).
     ...(net.isIP(host) === 0 && { servername: host }),
-    ...(!checksHost && { checkServerIdentity: () => undefined }),
   }
 }
 

@@ -1,8 +1,9 @@
-import type { SecureContext } from 'node:tls'
+import tls, { type SecureContext } from 'node:tls'
 
 export type { SecureContext, SecureContextOptions, SecureVersion } from 'node:tls'
 /** Node's TLS functions that do no I/O. */
 export { createSecureContext, DEFAULT_CIPHERS, rootCertificates } from 'node:tls'
+export type { TlsClient } from './tls-client.ts'
 
 /** `ssl.client.auth`: whether a client certificate is not requested, optional or required. */
 export type ClientAuth = 'none' | 'requested' | 'required'
@@ -17,9 +18,9 @@ export interface TlsServer {
   readonly clientAuth: ClientAuth
 }
 
-/** The TLS configuration of an outgoing connection. */
-export interface TlsClient {
-  readonly context: () => SecureContext
-  /** Whether the server's certificate must match the host name or address. */
-  readonly checksHost: boolean
+/** Returns Node's CA certificates and those of the operating system, in PEM format. */
+export function systemCertificates(): string[] {
+  // Other runtimes can lack this function.
+  if (typeof tls.getCACertificates !== 'function') return [...tls.rootCertificates]
+  return [...new Set([...tls.getCACertificates('default'), ...tls.getCACertificates('system')])]
 }

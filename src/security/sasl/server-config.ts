@@ -21,7 +21,9 @@ import {
 } from './jaas-config.ts'
 import { oauthServer } from './oauth/server.ts'
 import { signedValidator } from './oauth/signed-validator.ts'
-import { tokenRetriever, withPreviousToken } from './oauth/token-retriever.ts'
+import { cachedToken } from './oauth/token-cache.ts'
+import { tokenRetriever } from './oauth/token-retriever.ts'
+import { kafkaTokenSettings } from './oauth/token-settings.ts'
 import { unsecuredValidator } from './oauth/unsecured-validator.ts'
 import { plainServer } from './plain.ts'
 import { type EnabledMechanism, SaslServer } from './sasl-server.ts'
@@ -153,12 +155,15 @@ export function nodeLogin(
     )
   }
   const modules = serverModules(config, listener, mechanism)
-  const settings = listenerConfig(config, listener, mechanism)
-  const isIssued = hasHandler(config, listener, mechanism, LOGIN_CALLBACKS)
-  const token = isIssued
-    ? withPreviousToken(tokenRetriever(settings, modules[0]!.options), clocks.pacing, logger)
-    : undefined
-  return clientLogin({ mechanism, modules, random, clock: clocks.pacing, token })
+  const options = { mechanism, modules, random, clock: clocks.pacing }
+  if (!hasHandler(config, listener, mechanism, LOGIN_CALLBACKS)) return clientLogin(options)
+  const { originals } = listenerConfig(config, listener, mechanism)
+  // The retriever needs no retries, because a node reconnects.
+  const retrieve = tokenRetriever(kafkaTokenSettings(originals, modules[0]!.options), clocks.pacing)
+  const token = cachedToken(retrieve, clocks.pacing, ({ message }) =>
+    logger.warn({ reason: message }, 'OAuth token retrieval failed; using the previous token'),
+  )
+  return clientLogin({ ...options, token })
 }
 
 function mechanismServer(

@@ -116,7 +116,7 @@ function ensure(condition: boolean, message: string): void {
   if (!condition) throw new ConfigException(message)
 }
 
-function contentOf(what: string, path: string): Buffer {
+export function contentOf(what: string, path: string): Buffer {
   try {
     return readNamedFile(path)
   } catch (error) {
@@ -131,7 +131,7 @@ function contentOf(what: string, path: string): Buffer {
 }
 
 /** Decrypts all keys eagerly, as Java does, so that a store with an undecryptable key is rejected. */
-const withDecryptedKeys = ({ keys, trusted }: KeyStore): KeyStore => ({
+export const withDecryptedKeys = ({ keys, trusted }: KeyStore): KeyStore => ({
   trusted,
   keys: keys.map((entry) => {
     const key = entry.key()
@@ -139,7 +139,7 @@ const withDecryptedKeys = ({ keys, trusted }: KeyStore): KeyStore => ({
   }),
 })
 
-function withSettingInErrors(what: string, read: () => KeyStore): KeyStore {
+export function withSettingInErrors<T>(what: string, read: () => T): T {
   try {
     return read()
   } catch (error) {

@@ -21,7 +21,14 @@ const JAVA_SECURITY_LEVEL = '@SECLEVEL=0'
 const HAS_OPENSSL = RUNTIME !== 'Bun'
 /** Sessions resume only in the context that created them, which has the same client authentication mode. */
 const SESSION_CONTEXT = 'samsa'
-const KEY_MISMATCH = 'ERR_OSSL_X509_KEY_VALUES_MISMATCH'
+/** The causes of OpenSSL's errors, by their text. */
+const CAUSES: readonly (readonly [RegExp, string])[] = [
+  [/KEY.VALUES.MISMATCH/i, 'the private key in the keystore does not match its certificate'],
+  [/NO.CIPHER.MATCH/i, 'ssl.cipher.suites selects no cipher suite'],
+  [/ECDH curve/, 'ssl.curves.list has an unknown curve'],
+  [/::reason\(0\)/, 'ssl.sigalgs.list has an unknown algorithm'],
+  [/CRL/, 'ssl.crl.location has a corrupt revocation list'],
+]
 
 export interface SecureContextPurpose {
   /** Whether the context is for outgoing connections. */
@@ -30,11 +37,15 @@ export interface SecureContextPurpose {
   readonly trusts: boolean
 }
 
-/** @throws ConfigException */
+/**
+ * @param overrides options in OpenSSL's form, which Java's settings cannot express
+ * @throws ConfigException
+ */
 export function secureContext(
   settings: TlsSettings,
   stores: ConfiguredStores,
   { isClient, trusts }: SecureContextPurpose,
+  overrides: SecureContextOptions = {},
 ): SecureContext {
   const entries = selectKeys(stores.keyStore)
   const options: SecureContextOptions = {
@@ -46,16 +57,14 @@ export function secureContext(
     honorCipherOrder: true,
     sessionIdContext: SESSION_CONTEXT,
     secureOptions: noRenegotiation(),
+    ...overrides,
   }
   try {
     return createSecureContext(options)
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException
-    throw new ConfigException(
-      code === KEY_MISMATCH
-        ? 'the private key in the keystore does not match its certificate'
-        : message,
-    )
+    const cause = CAUSES.find(([pattern]) => pattern.test(`${code} ${message}`))?.[1]
+    throw new ConfigException(cause ?? message)
   }
 }
 
@@ -121,7 +130,7 @@ function protocolOptions(settings: TlsSettings, isClient: boolean): SecureContex
 }
 
 /** Deno ignores every selection of cipher suites, and Bun ignores one for TLS 1.3. */
-function requireSelectable(suites: readonly string[]): void {
+export function requireSelectable(suites: readonly string[]): void {
   const ignored = { Node: [], Bun: suites.filter(isTls13Suite), Deno: suites }[RUNTIME]
   if (ignored.length === 0) return
   throw new ConfigException(

@@ -1,6 +1,17 @@
+import {
+  type HttpAddress,
+  HttpClient,
+  type HttpService,
+  jsonOf,
+  NoResponseError,
+  routeOf,
+  type ServiceResponse,
+} from '../../client/http-client.ts'
+import { basicLogin } from '../../client/http-credentials.ts'
 import { type Random, systemRandom } from '../../env/random.ts'
-import { type Clock, pause, systemClock } from '../../env/time/clock.ts'
+import { type Clock, systemClock } from '../../env/time/clock.ts'
 import { excerpt } from '../../util/format.ts'
+import { type JsonSchema, validationError } from '../http/schema.ts'
 import { RegistryError } from './registry-error.ts'
 
 const MEDIA_TYPE = 'application/vnd.schemaregistry.v1+json'
@@ -10,146 +21,81 @@ const TIMEOUT_MS = 60_000
 const MAX_RETRIES = 3
 const FIRST_BACKOFF_MS = 1000
 
-/** An HTTP status, or the code of a network error. */
-type Reason = number | string
-
 /** Karapace repeats a whole invalid schema in its message. */
 const MAX_SHOWN = 400
 const INVALID = 422
 const UNAUTHORIZED = 401
-const TOO_MANY_REQUESTS = 429
-/** Temporary failures of a request that had no effect. */
-const NOT_PROCESSED: readonly Reason[] = [408, TOO_MANY_REQUESTS, 'ECONNREFUSED', 'EAI_AGAIN']
-/** Temporary failures of a request that may have had its effect. */
-const MAYBE_PROCESSED: readonly Reason[] = [
-  500,
-  502,
-  503,
-  504,
-  'ECONNRESET',
-  'EPIPE',
-  'UND_ERR_SOCKET',
-]
 
-interface Failure {
-  readonly error: RegistryError
-  readonly reason?: Reason
-  readonly retryAfterMs?: number
-}
-
-type Outcome = { readonly result: unknown } | Failure
-
-interface ErrorBody {
-  readonly error_code?: number
-  readonly message?: string
-}
-
-/** Sends requests to a schema registry, with a timeout and retries. */
-export class RegistryTransport {
+export interface RegistryConnection extends Pick<HttpService, 'addresses' | 'tls'> {
   /** Is added to the error if the registry requires a login. */
-  loginAdvice: string | undefined
-  readonly #url: string
-  readonly #headers: Readonly<Record<string, string>>
-  #successes = 0
-  private readonly clock: Clock
-  private readonly random: Random
+  readonly loginAdvice?: string | undefined
+}
 
-  /** @param url may include credentials: `http://user:password@host:8081` */
-  constructor(url: string, clock: Clock = systemClock, random: Random = systemRandom) {
-    this.clock = clock
-    this.random = random
-    const { username, password, origin, pathname } = new URL(url)
-    this.#url = `${origin}${pathname.replace(/\/$/, '')}`
-    const login = [username, password].map(decodeURIComponent).join(':')
-    this.#headers = {
-      accept: MEDIA_TYPE,
-      ...(username === '' ? {} : { authorization: `Basic ${btoa(login)}` }),
+/** Moves the credentials of a URL such as `http://user:password@host:8081` to a login. */
+export function registryAddress(text: string): HttpAddress {
+  const { username, password, origin, pathname } = new URL(text)
+  const url = new URL(`${origin}${pathname}`)
+  if (username === '') return { url }
+  return { url, login: basicLogin(decodeURIComponent(`${username}:${password}`)) }
+}
+
+/** Sends requests to a schema registry, and checks the responses. */
+export class RegistryTransport {
+  readonly #client: HttpClient
+  readonly #loginAdvice: string | undefined
+
+  /** @param registry a connection, or a URL that may include credentials */
+  constructor(
+    registry: RegistryConnection | string,
+    clock: Clock = systemClock,
+    random: Random = systemRandom,
+  ) {
+    const { loginAdvice, ...connection }: RegistryConnection =
+      typeof registry === 'string' ? { addresses: [registryAddress(registry)] } : registry
+    // Only half of the delay is random, so that the retries always outlast a short outage.
+    const backoffMs = (retries: number): number | undefined => {
+      const halfMs = (FIRST_BACKOFF_MS * 2 ** retries) / 2
+      return retries < MAX_RETRIES ? halfMs + random.int(halfMs) : undefined
     }
+    const service = { ...connection, name: 'the schema registry', timeoutMs: TIMEOUT_MS, backoffMs }
+    this.#client = new HttpClient(service, clock)
+    this.#loginAdvice = loginAdvice
   }
 
-  /** @throws RegistryError with the registry's error, or with status 503 if it does not respond */
-  async request<T>(method: string, path: string, body?: object): Promise<T> {
-    let successes = this.#successes
-    for (let retries = 0; ; retries++) {
-      const outcome = await this.#send(method, path, body)
-      if ('result' in outcome) {
-        this.#successes++
-        return outcome.result as T
-      }
-      // Concurrent requests share a rate limit, so each keeps trying while the others advance.
-      if (outcome.reason === TOO_MANY_REQUESTS && this.#successes > successes) retries = 0
-      successes = this.#successes
-      if (retries === MAX_RETRIES || !isRetriable(method, outcome)) throw outcome.error
-      await pause(this.clock, outcome.retryAfterMs ?? this.#backoffMs(retries))
-    }
+  /** @throws RegistryError with the registry's error, with status 503 if it does not respond, or 502 for another shape */
+  async request<T>(method: string, path: string, shape: JsonSchema, body?: object): Promise<T> {
+    const response = await this.#send(method, path, body)
+    const route = routeOf(method, path)
+    if (response.status >= 300) throw this.#errorOf(response, route)
+    const result = jsonOf(response)
+    const problem =
+      result === undefined
+        ? 'the body is not JSON'
+        : validationError(shape, result, 'the body')?.message
+    if (problem === undefined) return result as T
+    const message = `${response.address} sent an unexpected response to ${route}: ${problem}. Check that this is the address of a schema registry`
+    throw new RegistryError(502, 502, message)
   }
 
-  /** Only half of the delay is random, so that the retries always outlast a short outage. */
-  #backoffMs(retries: number): number {
-    const halfMs = (FIRST_BACKOFF_MS * 2 ** retries) / 2
-    return halfMs + this.random.int(halfMs)
-  }
-
-  async #send(method: string, path: string, body: object | undefined): Promise<Outcome> {
-    const request = `${method} ${decodeURIComponent(path.split('?')[0]!)}`
-    const abort = new AbortController()
-    const timer = this.clock.after(TIMEOUT_MS, () => abort.abort())
+  async #send(method: string, path: string, body: object | undefined): Promise<ServiceResponse> {
+    const headers = { accept: MEDIA_TYPE, ...(body && { 'content-type': MEDIA_TYPE }) }
     try {
-      const response = await fetch(`${this.#url}${path}`, {
-        method,
-        headers: {
-          'user-agent': 'samsa-command',
-          ...this.#headers,
-          ...(body && { 'content-type': MEDIA_TYPE }),
-        },
-        signal: abort.signal,
-        ...(body && { body: JSON.stringify(body) }),
-      })
-      return this.#outcomeOf(request, response, jsonOf(await response.text()))
+      return await this.#client.request(path, { method, headers, body: JSON.stringify(body) })
     } catch (error) {
-      if (abort.signal.aborted) {
-        const message = `the schema registry at ${this.#url} timed out after ${TIMEOUT_MS} ms (${request})`
-        return { error: new RegistryError(503, 503, message) }
-      }
-      const { cause = error } = error as Error
-      const reason = (cause as NodeJS.ErrnoException).code ?? (cause as Error).message
-      const message = `cannot reach the schema registry at ${this.#url}: ${reason}`
-      return { error: new RegistryError(503, 503, message, { cause }), reason }
-    } finally {
-      timer.cancel()
+      if (!(error instanceof NoResponseError)) throw error
+      throw new RegistryError(503, 503, error.message, { cause: error.cause })
     }
   }
 
-  #outcomeOf(request: string, response: Response, result: unknown): Outcome {
-    const { ok, status, statusText, headers } = response
-    if (ok && result !== null) return { result }
-    if (ok) return { error: new RegistryError(502, 502, `${this.#url} is not a schema registry`) }
-    const { error_code: code = status, message = statusText } = (result ?? {}) as ErrorBody
-    const retryAfterMs = this.#retryAfterMs(headers.get('retry-after') ?? '')
-    const advice = retryAfterMs > 0 ? `; retry after ${Math.ceil(retryAfterMs / 1000)} s` : ''
-    const text = `${this.#url} responded: ${status === INVALID ? excerpt(String(message), MAX_SHOWN) : message} (status ${status} for ${request}${advice})`
-    const login = status === UNAUTHORIZED && this.loginAdvice ? `. ${this.loginAdvice}` : ''
-    const error = new RegistryError(status, code, text + login)
-    return { error, reason: status, ...(retryAfterMs > 0 && { retryAfterMs }) }
-  }
-
-  /** Converts seconds or an HTTP date. Returns NaN for other text. */
-  #retryAfterMs(header: string): number {
-    return /^[\d.]+$/.test(header) ? Number(header) * 1000 : Date.parse(header) - this.clock.now()
-  }
-}
-
-function isRetriable(method: string, { reason, retryAfterMs = 0 }: Failure): boolean {
-  if (reason === undefined || retryAfterMs > TIMEOUT_MS) return false
-  // Repeating the deletion of the latest version would delete another one.
-  return NOT_PROCESSED.includes(reason) || (method !== 'DELETE' && MAYBE_PROCESSED.includes(reason))
-}
-
-/** Returns null for invalid JSON. */
-function jsonOf(text: string): unknown {
-  try {
-    return JSON.parse(text)
-  } catch {
-    return null
+  #errorOf(response: ServiceResponse, route: string): RegistryError {
+    const { address, status, statusText, retryAfterMs } = response
+    const body = (jsonOf(response) ?? {}) as { error_code?: unknown; message?: unknown }
+    const code = typeof body.error_code === 'number' ? body.error_code : status
+    const message = typeof body.message === 'string' ? body.message : statusText
+    const shown = status === INVALID ? excerpt(message, MAX_SHOWN) : message
+    const retry = retryAfterMs > 0 ? `; retry after ${Math.ceil(retryAfterMs / 1000)} s` : ''
+    const login = status === UNAUTHORIZED && this.#loginAdvice ? `. ${this.#loginAdvice}` : ''
+    const text = `${address} responded: ${shown} (status ${status} for ${route}${retry})${login}`
+    return new RegistryError(status, code, text)
   }
 }

@@ -1,9 +1,11 @@
+import type { JsonSchema } from '../http/schema.ts'
 import type { SchemaSource } from './format.ts'
 import type { Config, ConfigUpdate, SchemaRequest, SubjectSchema } from './model.ts'
 import { fetchSource, type Referrer } from './references.ts'
 import type { CompatibilityVerdict } from './registry.ts'
 import { unlessAbsent } from './registry-error.ts'
-import { RegistryTransport } from './registry-transport.ts'
+import { type RegistryConnection, RegistryTransport } from './registry-transport.ts'
+import * as shapes from './response-shapes.ts'
 import { contextOf, DEFAULT_CONTEXT } from './state/subject-name.ts'
 import { TextCache } from './text-cache.ts'
 
@@ -24,13 +26,9 @@ export class RemoteSchemas {
   /** The responses that never change, by path. */
   readonly #cache = new TextCache<SubjectSchema>(MAX_CACHED_LENGTH)
 
-  /**
-   * @param url may include credentials: `http://user:password@host:8081`
-   * @param loginAdvice is added to the error if the registry requires a login
-   */
-  constructor(url: string, loginAdvice?: string) {
-    this.#transport = new RegistryTransport(url)
-    this.#transport.loginAdvice = loginAdvice
+  /** @param registry a connection, or a URL that may include credentials: `http://user:password@host:8081` */
+  constructor(registry: RegistryConnection | string) {
+    this.#transport = new RegistryTransport(registry)
   }
 
   /** @param options.subject selects the context. Some registries then require the id to be in that subject */
@@ -52,11 +50,12 @@ export class RemoteSchemas {
   }
 
   idsOfGuid(guid: string): Promise<readonly { context: string; id: number }[]> {
-    return this.#transport.request('GET', `/schemas/guids/${guid}/ids`)
+    return this.#transport.request('GET', `/schemas/guids/${guid}/ids`, shapes.CONTEXT_IDS)
   }
 
   versionsOfId(id: number, query: Query): Promise<readonly { subject: string; version: number }[]> {
-    return this.#transport.request('GET', `/schemas/ids/${id}/versions${queryText(query)}`)
+    const path = `/schemas/ids/${id}/versions${queryText(query)}`
+    return this.#transport.request('GET', path, shapes.SUBJECT_VERSIONS)
   }
 
   async subjects(query: Query): Promise<readonly string[]> {
@@ -72,23 +71,25 @@ export class RemoteSchemas {
     for (;;) {
       const offset = all.size
       const path = `/subjects${queryText({ ...query, offset: offset > 0 && `${offset}` })}`
-      for (const name of await this.#transport.request<readonly string[]>('GET', path))
-        all.add(name)
+      const page = await this.#transport.request<readonly string[]>('GET', path, shapes.SUBJECTS)
+      for (const name of page) all.add(name)
       // A registry without pagination ignores the offset, and repeats the list.
       if (all.size === offset) return [...all]
     }
   }
 
   versions(subject: string, query: Query): Promise<readonly number[]> {
-    return this.#transport.request('GET', `${versionsPath(subject)}${queryText(query)}`)
+    const path = `${versionsPath(subject)}${queryText(query)}`
+    return this.#transport.request('GET', path, shapes.VERSION_NUMBERS)
   }
 
   version(subject: string, version: Version, query: Query = {}): Promise<SubjectSchema> {
-    return this.#schema(`${versionsPath(subject, version)}${queryText(query)}`)
+    return this.#schema(`${versionsPath(subject, version)}${queryText(query)}`, shapes.VERSION)
   }
 
   lookUp(subject: string, schema: SchemaRequest, query: Query): Promise<SubjectSchema> {
-    return this.#transport.request('POST', `${subjectPath(subject)}${queryText(query)}`, schema)
+    const path = `${subjectPath(subject)}${queryText(query)}`
+    return this.#transport.request('POST', path, shapes.VERSION, schema)
   }
 
   async register(
@@ -97,7 +98,12 @@ export class RemoteSchemas {
     query: Query = {},
   ): Promise<SubjectSchema> {
     const path = `${versionsPath(subject)}${queryText(query)}`
-    const registered = await this.#transport.request<SubjectSchema>('POST', path, schema)
+    const registered = await this.#transport.request<SubjectSchema>(
+      'POST',
+      path,
+      shapes.REGISTERED,
+      schema,
+    )
     if (registered.version !== undefined) return registered
     // Before version 8, Confluent Schema Registry returns only the id.
     return this.lookUp(subject, schema, query)
@@ -113,35 +119,37 @@ export class RemoteSchemas {
     const verdict = await this.#transport.request<{ is_compatible: boolean; messages?: string[] }>(
       'POST',
       path,
+      shapes.VERDICT,
       schema,
     )
     return { isCompatible: verdict.is_compatible, messages: verdict.messages ?? [] }
   }
 
   deleteVersion(subject: string, version: Version, query: Query): Promise<number> {
-    return this.#transport.request('DELETE', `${versionsPath(subject, version)}${queryText(query)}`)
+    const path = `${versionsPath(subject, version)}${queryText(query)}`
+    return this.#transport.request('DELETE', path, shapes.INTEGER)
   }
 
   deleteSubject(subject: string, query: Query): Promise<readonly number[]> {
-    return this.#transport.request('DELETE', `${subjectPath(subject)}${queryText(query)}`)
+    const path = `${subjectPath(subject)}${queryText(query)}`
+    return this.#transport.request('DELETE', path, shapes.VERSION_NUMBERS)
   }
 
   /** Returns the effective settings of a subject, or the global ones. */
   async config(subject?: string, query: Query = {}): Promise<Config> {
+    const read = (path: string) => this.#transport.request<Config>('GET', path, shapes.CONFIG)
     const own =
       subject === undefined
         ? undefined
-        : await unlessAbsent(
-            this.#transport.request<Config>('GET', `${configPath(subject)}${queryText(query)}`),
-          )
+        : await unlessAbsent(read(`${configPath(subject)}${queryText(query)}`))
     if (own?.compatibilityLevel !== undefined) return own
-    return { ...(await this.#transport.request<Config>('GET', configPath())), ...own }
+    return { ...(await read(configPath())), ...own }
   }
 
   /** Changes only the compatibility level. */
   updateConfig(subject: string | undefined, update: ConfigUpdate): Promise<unknown> {
     const body = { compatibility: update.compatibilityLevel }
-    return this.#transport.request('PUT', configPath(subject), body)
+    return this.#transport.request('PUT', configPath(subject), shapes.CONFIG, body)
   }
 
   /** Returns a schema with all its references. */
@@ -160,8 +168,8 @@ export class RemoteSchemas {
     return found
   }
 
-  async #schema(path: string): Promise<SubjectSchema> {
-    return { ...BY_DEFAULT, ...(await this.#transport.request<SubjectSchema>('GET', path)) }
+  async #schema(path: string, shape: JsonSchema = shapes.SCHEMA): Promise<SubjectSchema> {
+    return { ...BY_DEFAULT, ...(await this.#transport.request<SubjectSchema>('GET', path, shape)) }
   }
 }
 

@@ -26,7 +26,8 @@ export function fileWriter(t: Test) {
   return (name: string, content: string | object): string => {
     const path = join(directory, name)
     mkdirSync(dirname(path), { recursive: true })
-    writeFileSync(path, typeof content === 'string' ? content : JSON.stringify(content))
+    const isRaw = typeof content === 'string' || Buffer.isBuffer(content)
+    writeFileSync(path, isRaw ? content : JSON.stringify(content))
     return path
   }
 }

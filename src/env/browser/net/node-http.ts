@@ -1,6 +1,5 @@
 import type { HttpHandler } from '../../net/http.ts'
 import type * as Node from '../../net/node-http.ts'
-import { unavailable } from '../unavailable.ts'
 import { systemNetwork } from './node-network.ts'
 
 const servers = new Map<number, () => Promise<HttpHandler>>()
@@ -32,5 +31,3 @@ export async function handlerAt(port: number): Promise<HttpHandler> {
   if (server === undefined) throw new Error(`No HTTP server listens on port ${port}`)
   return server()
 }
-
-export const postForm: typeof Node.postForm = unavailable('Connecting to another host')

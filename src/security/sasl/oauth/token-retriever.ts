@@ -1,106 +1,103 @@
+import {
+  HttpClient,
+  type HttpService,
+  jsonOf,
+  NoResponseError,
+  type ServiceResponse,
+} from '../../../client/http-client.ts'
+import { basicLogin } from '../../../client/http-credentials.ts'
 import { readNamedFile } from '../../../env/disk/host-files.ts'
 import { fileURLToPath } from '../../../env/disk/host-paths.ts'
-import type { Logger } from '../../../env/logger.ts'
-import { postForm } from '../../../env/net/node-http.ts'
 import type { Clock } from '../../../env/time/clock.ts'
-import type { securityConfigs } from '../../../metadata/config/broker/security.ts'
-import type { Config } from '../../../metadata/config/config.ts'
 import { ConfigException } from '../../../metadata/config/config-exception.ts'
+import { excerpt } from '../../../util/format.ts'
 import { textOrLatin1 } from '../../../util/text.ts'
-import type { JaasOptions } from '../jaas-config.ts'
+import { type HttpsSettings, httpsTls } from '../../tls/https-settings.ts'
+import type { IssuedToken } from './token-cache.ts'
 
-type Settings = Pick<Config<typeof securityConfigs>, 'get'>
-
-const URL_SETTING = 'sasl.oauthbearer.token.endpoint.url'
 const TIMEOUT_MS = 10_000
+const MAX_SHOWN = 400
+const HEADERS = { accept: 'application/json', 'content-type': 'application/x-www-form-urlencoded' }
+
+/** A value, and the name that it has or would have in the user's file. */
+export interface Setting {
+  readonly name: string
+  readonly value: string | undefined
+}
+
+export interface TokenSettings {
+  readonly url: Setting
+  readonly clientId: Setting
+  readonly clientSecret: Setting
+  /** Further parameters of the request, such as `scope`. */
+  readonly form: Readonly<Record<string, string | undefined>>
+  /** Whether the id and the secret are sent in form encoding (RFC 6749, 2.3.1). */
+  readonly encodesCredentials?: boolean
+  readonly tls: HttpsSettings
+}
 
 /**
- * Creates a token retriever that uses the client credentials grant (RFC 6749, 4.4) or reads a file. Every
- * authentication retrieves a new token.
- * @param options the login module options, which can also supply `clientId`, `clientSecret` and `scope`
+ * Creates a token retriever that uses the client credentials grant (RFC 6749, 4.4) or reads a file.
+ *
+ * @param backoffMs selects the retries (default: none)
  * @throws ConfigException for invalid settings
  */
-export function tokenRetriever(settings: Settings, options: JaasOptions): () => Promise<string> {
-  const text = settings.get(URL_SETTING)
-  if (text === null || !URL.canParse(text)) {
-    throw new ConfigException(`${URL_SETTING} is not a valid URL: ${text}`)
-  }
-  const url = new URL(text)
-  if (url.protocol === 'file:') {
-    return async () => textOrLatin1(readNamedFile(fileURLToPath(url))).trim()
-  }
-  const id = required(
-    settings,
-    'sasl.oauthbearer.client.credentials.client.id',
-    options.get('clientId'),
-  )
-  const secret = required(
-    settings,
-    'sasl.oauthbearer.client.credentials.client.secret',
-    options.get('clientSecret'),
-  )
-  const scope = settings.get('sasl.oauthbearer.scope') ?? options.get('scope')
-  const authorization = `Basic ${Buffer.from(`${id}:${secret}`).toString('base64')}`
-  const form = { grant_type: 'client_credentials', ...(scope && { scope }) }
-  return async () => tokenIn(await postForm(url, { authorization }, form, TIMEOUT_MS))
-}
-
-/** Falls back to the previous token until it expires, so that nodes can reconnect during an outage. */
-export function withPreviousToken(
-  retrieve: () => Promise<string>,
+export function tokenRetriever(
+  settings: TokenSettings,
   clock: Clock,
-  logger: Logger,
-): () => Promise<string> {
-  let token = ''
+  backoffMs: HttpService['backoffMs'] = () => undefined,
+): () => Promise<IssuedToken> {
+  const url = URL.parse(required(settings.url))
+  if (url?.protocol === 'file:')
+    return async () => ({ value: textOrLatin1(readNamedFile(fileURLToPath(url))).trim() })
+  if (url === null || !/^https?:$/.test(url.protocol))
+    throw new ConfigException(`${settings.url.name} is not a valid URL for HTTPS, HTTP or a file`)
+  const credentials = [required(settings.clientId), required(settings.clientSecret)]
+  const sent = settings.encodesCredentials ? credentials.map(formEncode) : credentials
+  const service: HttpService = {
+    name: 'the token endpoint',
+    addresses: [{ url, login: basicLogin(sent.join(':')) }],
+    tls: () => httpsTls(settings.tls),
+    timeoutMs: TIMEOUT_MS,
+    backoffMs,
+  }
+  const client = new HttpClient(service, clock)
+  const form = new URLSearchParams({ grant_type: 'client_credentials' })
+  for (const [name, value] of Object.entries(settings.form)) {
+    if (value) form.set(name, value)
+  }
   return async () => {
     try {
-      token = await retrieve()
+      const request = { method: 'POST', headers: HEADERS, body: form.toString() }
+      return tokenIn(await client.request('', request), settings.url.name)
     } catch (error) {
-      if (expiryMsOf(token) <= clock.now()) throw error
-      logger.warn(
-        { reason: (error as Error).message },
-        'OAuth token retrieval failed; using the previous token',
-      )
+      // A NetworkError would be reported as one of the broker.
+      if (!(error instanceof NoResponseError)) throw error
+      throw new Error(`${settings.url.name}: ${error.message}`)
     }
-    return token
   }
 }
 
-/** Returns 0 unless the token is a JWT with an expiration time. */
-function expiryMsOf(token: string): number {
-  try {
-    return (
-      1000 * JSON.parse(Buffer.from(token.split('.')[1] ?? '', 'base64url').toString()).exp || 0
-    )
-  } catch {
-    return 0
-  }
-}
+const formEncode = (text: string): string => new URLSearchParams({ '': text }).toString().slice(1)
 
-function required(
-  settings: Settings,
-  name:
-    | 'sasl.oauthbearer.client.credentials.client.id'
-    | 'sasl.oauthbearer.client.credentials.client.secret',
-  option: string | undefined,
-): string {
-  const value = settings.get(name) ?? option
-  if (value) return value
+function required({ name, value }: Setting): string {
+  if (value !== undefined) return value
   throw new ConfigException(`The OAuth configuration option ${name} is required`)
 }
 
-/** Extracts the access token. Errors omit the response body, which can contain secrets. */
-function tokenIn({ status, text }: { readonly status: number; readonly text: string }): string {
-  const token = status === 200 ? accessTokenIn(text) : undefined
-  if (typeof token === 'string') return token
-  throw new Error(`The server at ${URL_SETTING} returned no access token (status ${status})`)
+/** Errors quote only the fields of RFC 6749, 5.2 and those of Okta, because the rest can contain a token. */
+function tokenIn(response: ServiceResponse, setting: string): IssuedToken {
+  const { status, address } = response
+  const body = (jsonOf(response) ?? {}) as Readonly<Record<string, unknown>>
+  const [value] = [body.access_token, body.id_token].filter(isText)
+  if (value !== undefined && (status === 200 || status === 201))
+    return { value: value.trim(), lifetimeMs: 1000 * Number(body.expires_in) || undefined }
+  const details = [body.error, body.error_description, body.errorCode, body.errorSummary]
+    .filter(isText)
+    .map((text) => `: ${excerpt(text.replace(/\s+/g, ' '), MAX_SHOWN)}`)
+  throw new Error(
+    `${setting}: POST ${address} returned no access token (status ${status})${details.join('')}`,
+  )
 }
 
-function accessTokenIn(text: string): unknown {
-  try {
-    return JSON.parse(text)?.access_token
-  } catch {
-    // The parser's error message would quote part of the body.
-    return undefined
-  }
-}
+const isText = (value: unknown): value is string => typeof value === 'string' && value.trim() !== ''

@@ -3,10 +3,7 @@ import { readNamedFile } from '../../../env/disk/host-files.ts'
 import { resolveConfigVariables } from '../../../metadata/config/config-providers.ts'
 import { parseProperties } from '../../../protocol/java/properties.ts'
 import { textOrLatin1 } from '../../../util/text.ts'
-import {
-  isLibrdkafkaFile,
-  parseLibrdkafkaProperties,
-} from '../../cluster-client/login/librdkafka-properties.ts'
+import { parseLibrdkafkaProperties } from '../../cluster-client/login/librdkafka-properties.ts'
 import type { CommandSyntax, UncheckedArguments } from '../parsing/parser.ts'
 import { printError } from '../terminal/terminal.ts'
 
@@ -17,8 +14,7 @@ export type ClientProperties = ReadonlyMap<string, string>
 export function readClientConfig(file: string): ClientProperties {
   try {
     const text = textOrLatin1(readNamedFile(absolutePath(file)))
-    if (isLibrdkafkaFile(text)) return parseLibrdkafkaProperties(text)
-    const properties = parseProperties(text)
+    const properties = parseLibrdkafkaProperties(text) ?? parseProperties(text)
     if (!properties.has('config.providers')) return properties
     return resolveConfigVariables(properties, { warn: (_, message) => printError(message) })
   } catch (error) {

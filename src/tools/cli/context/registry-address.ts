@@ -1,13 +1,17 @@
+import type { HttpAddress } from '../../../client/http-client.ts'
+import { httpsTls } from '../../../security/tls/https-settings.ts'
+import { registryAddress } from '../../schema-registry/registry-transport.ts'
 import { RemoteSchemas } from '../../schema-registry/remote-schemas.ts'
 import { UsageError } from '../parsing/usage.ts'
 import type { ClientProperties } from './command-config.ts'
+import { registryLogin, registryTls, unsupportedLogin } from './registry-login.ts'
 
 export const URL_PROPERTY = 'schema.registry.url'
-export const LOGIN_PROPERTIES = ['basic.auth.user.info', 'schema.registry.basic.auth.user.info']
-const OTHER_LOGIN = /^(schema\.registry\.)?(bearer\.auth\.|basic\.auth\.credentials\.source$)/
+/** A password can contain a comma, so only one before a scheme, or in a text without a login, separates URLs. */
+const URL_SEPARATOR = /,\s*(?=https?:\/\/|[^@]*$)/i
 
 /** @throws UsageError, which never quotes the text, because it may contain a password */
-function registryUrl(text: string, option = '--schema-registry'): string {
+function registryUrl(text: string, option: string): string {
   const complete = text.includes('://')
     ? text
     : `http://${/^\d+$/.test(text) ? '127.0.0.1:' : ''}${text}`
@@ -27,8 +31,13 @@ function registryUrl(text: string, option = '--schema-registry'): string {
   return url
 }
 
+function addressesOf(list: string, option: string): HttpAddress[] {
+  const texts = list.trim().replace(/,$/, '').split(URL_SEPARATOR)
+  return texts.map((text) => registryAddress(registryUrl(text.trim(), option)))
+}
+
 /**
- * Returns the registry of an option or of client properties, with their login.
+ * Returns the registry of an option or of client properties, with their login and TLS settings.
  *
  * @throws UsageError
  */
@@ -36,23 +45,25 @@ export function remoteRegistry(
   given: ClientProperties | undefined,
   option: string | undefined,
 ): RemoteSchemas | undefined {
-  const properties: ClientProperties = given ?? new Map()
-  const listed = properties.get(URL_PROPERTY)?.split(',')[0]?.trim()
+  const properties: ClientProperties = new Map(given)
+  const listed = properties.get(URL_PROPERTY)?.trim()
   // Confluent's clients keep such a registry in their own memory.
-  const own =
-    listed && !listed.startsWith('mock://') ? new URL(registryUrl(listed, URL_PROPERTY)) : undefined
-  const url = option === undefined ? own : new URL(registryUrl(option))
-  if (url === undefined) return undefined
-  // The login of one registry must not reach another.
-  if (own !== undefined && own.origin !== url.origin) return new RemoteSchemas(url.href)
-  const login = LOGIN_PROPERTIES.map((name) => properties.get(name)).find(Boolean)
-  if (login !== undefined && (option === undefined || url.username === '')) {
-    const [username, ...password] = login.trim().split(':').map(encodeURIComponent)
-    Object.assign(url, { username, password: password.join(':') })
+  const own = listed && !listed.startsWith('mock://') ? addressesOf(listed, URL_PROPERTY) : []
+  const addresses = option === undefined ? own : addressesOf(option, '--schema-registry')
+  if (addresses.length === 0) return undefined
+  const origins = new Set(own.map(({ url }) => url.origin))
+  // The login and the client certificate of one registry must not reach another.
+  if (own.length > 0 && !addresses.every(({ url }) => origins.has(url.origin))) {
+    const loginAdvice = `The login of --command-config applies only to its ${URL_PROPERTY}`
+    return new RemoteSchemas({ addresses, loginAdvice })
   }
-  const other = [...properties].find(
-    ([name, value]) => OTHER_LOGIN.test(name) && !/^(URL|USER_INFO)$/.test(value.trim()),
-  )
-  const advice = other && `samsa does not support ${other[0]}; use ${LOGIN_PROPERTIES[0]}`
-  return new RemoteSchemas(url.href, advice)
+  const login = registryLogin(properties)
+  return new RemoteSchemas({
+    addresses: addresses.map(({ url, login: inUrl }) => {
+      return { url, login: option === undefined ? (login ?? inUrl) : (inUrl ?? login) }
+    }),
+    tls: () =>
+      httpsTls({ ...registryTls(properties), ...(!given && { place: '--command-config' }) }),
+    loginAdvice: unsupportedLogin(properties),
+  })
 }

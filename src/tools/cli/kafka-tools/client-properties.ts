@@ -3,6 +3,7 @@ import { readNamedFile } from '../../../env/disk/host-files.ts'
 import { KNOWN_CLASSES } from '../../../node/supported-config.ts'
 import { jaasText } from '../../../protocol/java/jaas-text.ts'
 import { parseProperties } from '../../../protocol/java/properties.ts'
+import { LIBRDKAFKA_NAMES } from '../../../security/librdkafka-names.ts'
 import { isDefaultClass } from '../../../security/sasl/default-classes.ts'
 import { parseJaasFile } from '../../../security/sasl/jaas-config.ts'
 import { textOrLatin1 } from '../../../util/text.ts'
@@ -33,6 +34,7 @@ const CONNECTION_PROPERTIES = [
   'reconnect.backoff.ms',
   'reconnect.backoff.max.ms',
   ...LOGIN_PROPERTIES,
+  ...LIBRDKAFKA_NAMES,
   'ssl.protocol',
   'ssl.enabled.protocols',
   'ssl.cipher.suites',

@@ -1,6 +1,4 @@
 import type { ClientSecurity } from '../../../client/authentication.ts'
-import { securityConfigs } from '../../../metadata/config/broker/security.ts'
-import { Config } from '../../../metadata/config/config.ts'
 import { ConfigException } from '../../../metadata/config/config-exception.ts'
 import { type ClientEnvironment, configuredLogin } from './configured-login.ts'
 
@@ -23,22 +21,13 @@ export async function clientSecurity(
   }
   if (protocol === 'PLAINTEXT') return undefined
   return {
-    ...(protocol.endsWith('SSL') && { tls: await clientTls(properties) }),
+    ...(protocol.endsWith('SSL') && { tls: await brokerTls(properties) }),
     ...(protocol.startsWith('SASL') && { login: await configuredLogin(properties, environment) }),
   }
 }
 
 /** Imports the keystore readers lazily, because only TLS clients need them. */
-async function clientTls(properties: ReadonlyMap<string, string>): Promise<ClientSecurity['tls']> {
-  const { configuredStores } = await import('../../../security/tls/configured-stores.ts')
-  const { secureContext } = await import('../../../security/tls/secure-context.ts')
-  const settings = new Config(securityConfigs, properties)
-  const context = secureContext(settings, configuredStores(settings), {
-    isClient: true,
-    trusts: true,
-  })
-  return {
-    context: () => context,
-    checksHost: settings.get('ssl.endpoint.identification.algorithm') !== '',
-  }
+async function brokerTls(properties: ReadonlyMap<string, string>): Promise<ClientSecurity['tls']> {
+  const { clientTls } = await import('../../../security/tls/client-tls.ts')
+  return clientTls(properties)
 }

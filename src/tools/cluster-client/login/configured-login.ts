@@ -8,21 +8,35 @@ import { Config } from '../../../metadata/config/config.ts'
 import { ConfigException } from '../../../metadata/config/config-exception.ts'
 import { clientLogin } from '../../../security/sasl/client-login.ts'
 import { isDefaultClass } from '../../../security/sasl/default-classes.ts'
-import { type JaasOptions, parseJaasConfig } from '../../../security/sasl/jaas-config.ts'
+import {
+  type JaasOptions,
+  type LoginModule,
+  parseJaasConfig,
+} from '../../../security/sasl/jaas-config.ts'
+import { cachedToken } from '../../../security/sasl/oauth/token-cache.ts'
+import type { TokenSettings } from '../../../security/sasl/oauth/token-retriever.ts'
+import {
+  kafkaTokenSettings,
+  strimziTokenSettings,
+  TOKEN_URL,
+  URL_ENCODE,
+} from '../../../security/sasl/oauth/token-settings.ts'
 import type { Variables } from './iam-login.ts'
 
 type Properties = ReadonlyMap<string, string>
 
 const MECHANISMS = ['PLAIN', 'SCRAM-SHA-256', 'SCRAM-SHA-512', 'OAUTHBEARER', 'AWS_MSK_IAM']
 const LOGIN_HANDLER = 'sasl.login.callback.handler.class'
-const TOKEN_URL = 'sasl.oauthbearer.token.endpoint.url'
+const FIRST_BACKOFF = 'sasl.login.retry.backoff.ms'
+const TOTAL_BACKOFF = 'sasl.login.retry.backoff.max.ms'
 const OAUTH = 'org.apache.kafka.common.security.oauthbearer'
-const OIDC_HANDLERS = ['', 'secured.'].map(
-  (old) => `${OAUTH}.${old}OAuthBearerLoginCallbackHandler`,
-)
+const STRIMZI_HANDLER = 'io.strimzi.kafka.oauth.client.JaasClientOauthLoginCallbackHandler'
+const OIDC_HANDLERS = [
+  `${OAUTH}.OAuthBearerLoginCallbackHandler`,
+  `${OAUTH}.secured.OAuthBearerLoginCallbackHandler`,
+  STRIMZI_HANDLER,
+]
 const IAM_OAUTH_HANDLER = 'software.amazon.msk.auth.iam.IAMOAuthBearerLoginCallbackHandler'
-/** The connections that a command opens within this time share a token. */
-const TOKEN_REUSE_MS = 10_000
 
 /** The properties that can select another login, and the values that samsa implements besides Kafka's defaults. */
 const SUPPORTED_VALUES: Readonly<Record<string, readonly string[]>> = {
@@ -49,6 +63,9 @@ export const LOGIN_PROPERTIES: readonly string[] = [
   'sasl.oauthbearer.client.credentials.client.id',
   'sasl.oauthbearer.client.credentials.client.secret',
   'sasl.oauthbearer.scope',
+  URL_ENCODE,
+  FIRST_BACKOFF,
+  TOTAL_BACKOFF,
   ...Object.keys(SUPPORTED_VALUES),
 ]
 
@@ -67,10 +84,7 @@ export async function configuredLogin(
   { clock, random, variables = process.env }: ClientEnvironment,
 ): Promise<ClientLogin> {
   const mechanism = supportedMechanism(properties)
-  const jaas = properties.get('sasl.jaas.config')
-  if (jaas === undefined)
-    throw new ConfigException('sasl.jaas.config is required for SASL authentication')
-  const module = parseJaasConfig(jaas)
+  const module = clientJaas(properties)
   const options = { mechanism, clock, random }
   const handler = mechanism === 'OAUTHBEARER' ? (properties.get(LOGIN_HANDLER)?.trim() ?? '') : ''
   if (mechanism === 'AWS_MSK_IAM' || handler === IAM_OAUTH_HANDLER) {
@@ -80,7 +94,9 @@ export async function configuredLogin(
   const isIssued =
     OIDC_HANDLERS.includes(handler) || (mechanism === 'OAUTHBEARER' && properties.has(TOKEN_URL))
   if (!isIssued) return clientLogin({ ...options, modules: [module] })
-  const token = await issuedToken(properties, module.options, clock)
+  const token = await issuedToken(tokenSettingsOf(properties), properties, clock)
+  // The retries can take longer than the setup of a connection may.
+  await token()
   return clientLogin({
     ...options,
     modules: [module],
@@ -96,8 +112,10 @@ function supportedMechanism(properties: Properties): string {
     throw new ConfigException(
       `sasl.mechanism is missing, and its default GSSAPI is not supported: it ${choices}`,
     )
-  if (!MECHANISMS.includes(mechanism))
-    throw new ConfigException(`Unsupported sasl.mechanism ${mechanism}: ${choices}`)
+  if (!MECHANISMS.includes(mechanism)) {
+    const name = properties.has('sasl.mechanisms') ? 'sasl.mechanisms' : 'sasl.mechanism'
+    throw new ConfigException(`Unsupported ${name} ${mechanism}: ${choices}`)
+  }
   for (const [name, supported] of Object.entries(SUPPORTED_VALUES)) {
     const value = properties.get(name)?.trim()
     if (!value || supported.includes(value) || isDefaultClass(name, mechanism, value)) continue
@@ -108,32 +126,49 @@ function supportedMechanism(properties: Properties): string {
   return mechanism
 }
 
-async function issuedToken(
-  properties: Properties,
-  options: JaasOptions,
-  clock: Clock,
-): Promise<() => Promise<string>> {
-  const { tokenRetriever } = await import('../../../security/sasl/oauth/token-retriever.ts')
-  const retrieve = tokenRetriever(new Config(securityConfigs, properties), options)
-  let latest: { readonly token: Promise<string>; readonly atMs: number } | undefined
-  return () => {
-    if (latest === undefined || clock.monotonicMs() - latest.atMs > TOKEN_REUSE_MS)
-      latest = { token: retrieve().catch(explainFailure), atMs: clock.monotonicMs() }
-    return latest.token
+/** @throws ConfigException that quotes no part of the value */
+export function clientJaas(properties: Properties): LoginModule {
+  const jaas = properties.get('sasl.jaas.config')
+  if (jaas === undefined)
+    throw new ConfigException('sasl.jaas.config is required for SASL authentication')
+  try {
+    return parseJaasConfig(jaas)
+  } catch {
+    // Kafka's message can quote the rest of a password that has a quote or a space.
+    throw new ConfigException(
+      'Invalid sasl.jaas.config: expected CLASS required name="value" ...; with a semicolon at the end. Write a quote in a value as \\\\"',
+    )
   }
 }
 
-/** `fetch` reports only "fetch failed". */
-function explainFailure(error: Error): never {
-  if (!(error.cause instanceof Error)) throw error
-  throw new Error(`Cannot reach the server at ${TOKEN_URL}: ${error.cause.message}`, {
-    cause: error,
-  })
+export function tokenSettingsOf(properties: Properties): TokenSettings {
+  const { options } = clientJaas(properties)
+  return properties.get(LOGIN_HANDLER)?.trim() === STRIMZI_HANDLER
+    ? strimziTokenSettings(options)
+    : kafkaTokenSettings(properties, options)
+}
+
+/** Returns a source of tokens. As in the Java client, the delay of its retries doubles until their total is used up. */
+export async function issuedToken(
+  settings: TokenSettings,
+  properties: Properties,
+  clock: Clock,
+): Promise<() => Promise<string>> {
+  const { tokenRetriever } = await import('../../../security/sasl/oauth/token-retriever.ts')
+  const given = [...properties].filter(([name]) => name === FIRST_BACKOFF || name === TOTAL_BACKOFF)
+  const config = new Config(securityConfigs, new Map(given))
+  const firstMs = Math.max(1, Number(config.get(FIRST_BACKOFF)))
+  const backoffMs = (retries: number): number | undefined => {
+    const delayMs = firstMs * 2 ** retries
+    const leftMs = Number(config.get(TOTAL_BACKOFF)) - (delayMs - firstMs)
+    return leftMs > 0 ? Math.min(delayMs, leftMs) : undefined
+  }
+  return cachedToken(tokenRetriever(settings, clock, backoffMs), clock)
 }
 
 /** Returns the SASL extensions, with which Confluent Cloud selects a cluster and an identity pool. */
 function extensionsOf(options: JaasOptions): ReadonlyMap<string, string> {
-  const prefix = 'extension_'
-  const own = [...options].filter(([name]) => name.startsWith(prefix))
-  return new Map(own.map(([name, value]) => [name.slice(prefix.length), value]))
+  const prefix = /^(extension_|oauth\.sasl\.extension\.)/
+  const own = [...options].filter(([name]) => prefix.test(name))
+  return new Map(own.map(([name, value]) => [name.replace(prefix, ''), value]))
 }

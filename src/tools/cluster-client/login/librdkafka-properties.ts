@@ -1,102 +1,65 @@
-// Reads the properties file of a librdkafka client, such as kcat, under the names of the Java client.
+// Reads the properties file of a librdkafka client, such as kcat.
 
-import { readNamedFile } from '../../../env/disk/host-files.ts'
 import { ConfigException } from '../../../metadata/config/config-exception.ts'
 import { jaasText } from '../../../protocol/java/jaas-text.ts'
+import { hasLibrdkafkaNames } from '../../../security/librdkafka-names.ts'
 import { LOGIN_MODULES } from '../../../security/sasl/jaas-config.ts'
 import { isScram } from '../../../security/sasl/scram/mechanism.ts'
-import { textOrLatin1 } from '../../../util/text.ts'
+
+type Properties = ReadonlyMap<string, string>
 
 const JAVA_NAMES: Readonly<Record<string, string>> = {
   'metadata.broker.list': 'bootstrap.servers',
   'sasl.mechanisms': 'sasl.mechanism',
-  'sasl.oauthbearer.client.id': 'sasl.oauthbearer.client.credentials.client.id',
-  'sasl.oauthbearer.client.secret': 'sasl.oauthbearer.client.credentials.client.secret',
 }
-
-/** The Java property that takes the text of each PEM property, or of the file that it names. */
-const PEM_NAMES: Readonly<Record<string, string>> = {
-  'ssl.ca': 'ssl.truststore.certificates',
-  'ssl.certificate': 'ssl.keystore.certificate.chain',
-  'ssl.key': 'ssl.keystore.key',
-}
-
-const OWN_PROPERTY =
-  /^\s*(metadata\.broker\.list|sasl\.(mechanisms|username|password)|sasl\.oauthbearer\.(method|config|client\.id)|ssl\.(ca|certificate|key)\.(location|pem)|ssl\.endpoint\.identification\.algorithm(?=\s*=\s*none))\s*=/m
-
-export const isLibrdkafkaFile = (text: string): boolean =>
-  OWN_PROPERTY.test(text) && !/^\s*(sasl\.jaas\.config|ssl\.truststore\.\w+)\b/m.test(text)
 
 /**
- * Parses the lines `name=value`, which have no escapes. Other properties keep their names.
+ * Parses the lines `name=value` as kcat does, and adds the Java client's properties for the brokers and the login.
+ *
+ * @returns undefined for the file of a Java client
  * @throws ConfigException that contains no secrets
  */
-export function parseLibrdkafkaProperties(text: string): Map<string, string> {
+export function parseLibrdkafkaProperties(text: string): Map<string, string> | undefined {
+  if (/^\s*(sasl\.jaas\.config|ssl\.truststore\.\w+)\b/m.test(text)) return undefined
   const properties = new Map<string, string>()
-  for (const [, name, value] of text.matchAll(/^[ \t]*([^#\s=]+)[ \t]*=[ \t]*(.*)$/gm))
-    properties.set(Object.hasOwn(JAVA_NAMES, name!) ? JAVA_NAMES[name!]! : name!, value!)
-  const protocol = properties.get('security.protocol')?.trim().toUpperCase() ?? ''
-  if (protocol.endsWith('SSL')) convertTls(properties)
-  if (protocol.startsWith('SASL')) convertLogin(properties)
+  for (const [, name, written] of text.matchAll(/^[ \t]*([^#\s=]+)[ \t]*=(.*)$/gm)) {
+    const value = written!.trim().replace(/\\(?=[:=])/g, '')
+    properties.set(name!, value)
+    if (Object.hasOwn(JAVA_NAMES, name!)) properties.set(JAVA_NAMES[name!]!, value)
+  }
+  if (!hasLibrdkafkaNames(properties)) return undefined
+  if (/^SASL/i.test(properties.get('security.protocol') ?? '')) addLogin(properties)
   return properties
 }
 
-function take(properties: Map<string, string>, name: string): string | undefined {
-  const value = properties.get(name)
-  properties.delete(name)
-  return value
-}
-
-function convertTls(properties: Map<string, string>): void {
-  if (properties.get('ssl.endpoint.identification.algorithm')?.trim() === 'none')
-    properties.set('ssl.endpoint.identification.algorithm', '')
-  for (const [prefix, javaName] of Object.entries(PEM_NAMES)) {
-    const path = take(properties, `${prefix}.location`)?.trim()
-    // `probe` selects the system's certificates, which are the default.
-    const pem = take(properties, `${prefix}.pem`) ?? (path === 'probe' ? '' : readPem(prefix, path))
-    if (!pem) continue
-    properties.set(javaName, pem)
-    properties.set(javaName.replace(/store\..*/, 'store.type'), 'PEM')
-  }
-}
-
-function readPem(prefix: string, path: string | undefined): string | undefined {
-  try {
-    return path && textOrLatin1(readNamedFile(path))
-  } catch (error) {
-    const { code, message } = error as NodeJS.ErrnoException
-    const reason = { ENOENT: 'no such file', EISDIR: 'specify a PEM file, not a directory' }[code!]
-    throw new ConfigException(`${prefix}.location=${path}: ${reason ?? message}`)
-  }
-}
-
-function convertLogin(properties: Map<string, string>): void {
-  const mechanism = properties.get('sasl.mechanism')?.trim().toUpperCase()
+function addLogin(properties: Map<string, string>): void {
+  const mechanism = properties.get('sasl.mechanism')?.toUpperCase()
   if (mechanism === undefined) return
   properties.set('sasl.mechanism', mechanism)
   if (mechanism === 'OAUTHBEARER') {
     properties.set('sasl.jaas.config', jaasText(LOGIN_MODULES.oauth, oauthOptions(properties)))
   } else if (mechanism === 'PLAIN' || isScram(mechanism)) {
-    const [username, password] = ['sasl.username', 'sasl.password'].map((name) => {
-      const value = take(properties, name)
-      if (value === undefined) throw new ConfigException(`${name} is required for ${mechanism}`)
-      return value
-    })
+    const username = required(properties, 'sasl.username', mechanism)
+    const password = required(properties, 'sasl.password', mechanism)
     const module = isScram(mechanism) ? LOGIN_MODULES.scram : LOGIN_MODULES.plain
-    properties.set(
-      'sasl.jaas.config',
-      jaasText(module, { username: username!, password: password! }),
-    )
+    properties.set('sasl.jaas.config', jaasText(module, { username, password }))
   }
 }
 
-function oauthOptions(properties: Map<string, string>): Record<string, string> {
-  if (take(properties, 'sasl.oauthbearer.method')?.trim().toLowerCase() !== 'oidc') {
+function required(properties: Properties, name: string, purpose: string): string {
+  const value = properties.get(name)
+  if (value === undefined) throw new ConfigException(`${name} is required for ${purpose}`)
+  return value
+}
+
+function oauthOptions(properties: Properties): Record<string, string> {
+  if (properties.get('sasl.oauthbearer.method')?.toLowerCase() !== 'oidc') {
     throw new ConfigException(
       "OAUTHBEARER needs sasl.oauthbearer.method=oidc, because samsa cannot run an application's token callback",
     )
   }
-  const extensions = take(properties, 'sasl.oauthbearer.extensions') ?? ''
+  required(properties, 'sasl.oauthbearer.token.endpoint.url', 'sasl.oauthbearer.method=oidc')
+  const extensions = properties.get('sasl.oauthbearer.extensions') ?? ''
   const pairs = [...extensions.matchAll(/([^,=\s]+)=([^,]*)/g)]
   return Object.fromEntries(pairs.map(([, name, value]) => [`extension_${name}`, value!.trim()]))
 }

@@ -62,7 +62,7 @@ t.test('recognizes the OAUTHBEARER handler classes of Kafka', async (t) => {
   )
   const loginWith = (handler: string) => () =>
     nodeLogin(configOf({ ...settings, [issued]: handler }), 'OUTSIDE', 'OAUTHBEARER', environment)
-  t.throws(loginWith(`${oauth}LoginCallbackHandler`), /token.endpoint.url is not a valid URL: null/)
+  t.throws(loginWith(`${oauth}LoginCallbackHandler`), /token.endpoint.url is required/)
   t.throws(loginWith('a.B'), /cannot load Java classes/)
   const internals = 'org.apache.kafka.common.security.oauthbearer.internals'
   const unsecured = `${internals}.unsecured.OAuthBearerUnsecuredValidatorCallbackHandler`

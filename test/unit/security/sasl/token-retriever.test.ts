@@ -5,26 +5,20 @@ import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { pathToFileURL } from 'node:url'
 import { t } from '#tap'
-import { silentLogger } from '../../../../src/env/logger.ts'
-import { brokerConfigs } from '../../../../src/metadata/config/broker-configs.ts'
-import { Config } from '../../../../src/metadata/config/config.ts'
-import { singleNodeProperties } from '../../../../src/metadata/config/defaults.ts'
-import {
-  tokenRetriever,
-  withPreviousToken,
-} from '../../../../src/security/sasl/oauth/token-retriever.ts'
-import { ManualClock } from '../../../support/storage/storage-fixture.ts'
+import { systemClock } from '../../../../src/env/time/clock.ts'
+import { tokenRetriever } from '../../../../src/security/sasl/oauth/token-retriever.ts'
+import { kafkaTokenSettings } from '../../../../src/security/sasl/oauth/token-settings.ts'
 import { temporaryDirectory } from '../../../support/teardown.ts'
 
 const CREDENTIALS = 'sasl.oauthbearer.client.credentials.client'
 
-function tokenFrom(url: string, settings: object = {}, options: object = {}) {
-  const all = { 'sasl.oauthbearer.token.endpoint.url': url, ...settings }
-  const originals = new Map([...singleNodeProperties, ...Object.entries<string>(all as never)])
-  return tokenRetriever(
-    new Config(brokerConfigs, originals),
-    new Map(Object.entries<string>(options as never)),
-  )
+type Values = Readonly<Record<string, string>>
+
+function tokenFrom(url: string, settings: Values = {}, options: Values = {}) {
+  const all = new Map(Object.entries({ 'sasl.oauthbearer.token.endpoint.url': url, ...settings }))
+  const jaas = new Map(Object.entries(options))
+  const retrieve = tokenRetriever(kafkaTokenSettings(all, jaas), systemClock)
+  return async () => (await retrieve()).value
 }
 
 t.test('a node retrieves its token with client credentials', async (t) => {
@@ -34,7 +28,10 @@ t.test('a node retrieves its token with client credentials', async (t) => {
     const isKnown = request.headers.authorization === `Basic ${btoa('node:secret')}`
     response.writeHead(isKnown ? 200 : 401, { connection: 'close' })
     if (request.url === '/text') response.end('a.secret.token')
-    else response.end(isKnown ? '{"access_token":"a.b.c","expires_in":60}' : '{"error":"secret"}')
+    else
+      response.end(
+        isKnown ? '{"access_token":"a.b.c","expires_in":60}' : '{"error":"invalid_client"}',
+      )
   }).listen(0, '127.0.0.1')
   await new Promise((resolve) => server.once('listening', resolve))
   t.teardown(() => server.close())
@@ -50,7 +47,7 @@ t.test('a node retrieves its token with client credentials', async (t) => {
   ])
   t.equal(await tokenFrom(url, {}, { clientId: 'node', clientSecret: 'secret' })(), 'a.b.c')
   const wrong = tokenFrom(url, {}, { clientId: 'node', clientSecret: 'x' })
-  await t.rejects(wrong(), /returned no access token \(status 401\)$/)
+  await t.rejects(wrong(), /returned no access token \(status 401\): invalid_client$/)
   const noJson = await tokenFrom(url.replace('/token', '/text'), settings)().catch(String)
   t.match(noJson, /returned no access token \(status 200\)$/)
   t.notMatch(noJson, /secret/)
@@ -62,22 +59,4 @@ t.test('reads a token from a file', async (t) => {
   const file = join(temporaryDirectory(t), 'token')
   writeFileSync(file, 'a.b.c\n')
   t.equal(await tokenFrom(`${pathToFileURL(file)}`)(), 'a.b.c')
-})
-
-t.test('during an outage, a node uses its previous token until that expires', async (t) => {
-  const clock = new ManualClock()
-  const token = `a.${btoa(JSON.stringify({ exp: clock.now() / 1000 + 60 }))}.c`
-  let isUp = false
-  const retrieve = withPreviousToken(
-    () => (isUp ? Promise.resolve(token) : Promise.reject(new Error('outage'))),
-    clock,
-    silentLogger,
-  )
-  await t.rejects(retrieve(), /outage/)
-  isUp = true
-  await retrieve()
-  isUp = false
-  t.equal(await retrieve(), token)
-  clock.advance(60_000)
-  await t.rejects(retrieve(), /outage/)
 })

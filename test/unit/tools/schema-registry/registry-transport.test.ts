@@ -37,7 +37,7 @@ async function setUp(t: Teardown, ...responses: Respond[]) {
   t.teardown(() => server.close().closeAllConnections())
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`
   const transport = new RegistryTransport(url, clock, { ...seededRandom(1), int: () => 0 })
-  return { request: (method = 'GET') => transport.request(method, PATH), delays, responses }
+  return { request: (method = 'GET') => transport.request(method, PATH, {}), delays, responses }
 }
 
 t.test('a temporary failure is retried three times, with growing delays', async (t) => {

@@ -1,6 +1,7 @@
 /** The properties that Confluent's console producers and consumers share. */
 import type { RemoteSchemas } from '../../../schema-registry/remote-schemas.ts'
-import { LOGIN_PROPERTIES, remoteRegistry, URL_PROPERTY } from '../../context/registry-address.ts'
+import { remoteRegistry, URL_PROPERTY } from '../../context/registry-address.ts'
+import { unsupportedLogin } from '../../context/registry-login.ts'
 import { ToolError } from '../options.ts'
 
 /** Unsupported properties that affect data or security, each with the values that samsa's behaviour matches. */
@@ -12,9 +13,10 @@ const UNSUPPORTED: readonly (readonly [name: RegExp, accepted?: RegExp])[] = [
   [/^use\.(schema\.guid|latest\.with\.metadata)$/],
   [/^((key|value)\.rule\.set|rule\.(executors|actions).*)$/],
   [/^(avro\.remove\.java\.properties|propagate\.schema\.tags)$/, /^false$/i],
-  [/^basic\.auth\.credentials\.source$/, /^(URL|USER_INFO)$/],
-  [/^(bearer\.auth|proxy|request\.header)\./],
+  [/^(proxy|request\.header)\./],
 ]
+/** The properties that `remoteRegistry` reads. */
+const CONNECTION = /^(schema\.registry\.)?(basic|bearer)\.auth\.|^schema\.registry\.(url$|ssl\.)/
 /** Properties that have no effect on Confluent's consumers either. */
 const FOR_SERIALIZERS = /\.serializer$|^use\.schema\.|\.rule\.set$|^avro\.remove\.|^propagate\./
 
@@ -32,23 +34,19 @@ export const isTrue = (text: string | undefined): boolean => text?.trim().toLowe
 export function registryOf(properties: Properties, role: 'producer' | 'consumer'): RemoteSchemas {
   if (!properties.get(URL_PROPERTY)) properties.set(URL_PROPERTY, 'http://localhost:8081')
   const registry = remoteRegistry(properties, undefined)!
-  const usesTls = /^\s*https:/i.test(take(properties, URL_PROPERTY)!)
-  rejectUnsupported(properties, usesTls, role === 'consumer')
-  take(properties, ...LOGIN_PROPERTIES)
+  const refusal = unsupportedLogin(properties)
+  if (refusal !== undefined) throw new ToolError(`The property ${refusal}`)
+  take(properties, ...properties.keys().filter((name) => CONNECTION.test(name)))
+  rejectUnsupported(properties, role === 'consumer')
   return registry
 }
 
 /** @throws ToolError that omits the value, which may be secret */
-function rejectUnsupported(properties: Properties, usesTls: boolean, isConsumer: boolean): void {
+function rejectUnsupported(properties: Properties, isConsumer: boolean): void {
   for (const [name, value] of properties) {
     const short = name.replace(/^schema\.registry\./, '')
     const refusal = `The property ${name} is not supported by samsa`
     if (value.trim() === '' || (isConsumer && FOR_SERIALIZERS.test(name))) continue
-    if (usesTls && short.startsWith('ssl.')) {
-      throw new ToolError(
-        `${refusal}. To trust the registry's CA, remove it and set NODE_EXTRA_CA_CERTS to a PEM file`,
-      )
-    }
     const rule = UNSUPPORTED.find(([pattern]) => pattern.test(short))
     if (rule === undefined) continue
     if (!rule[1]?.test(value.trim())) throw new ToolError(refusal)

@@ -128,7 +128,7 @@ t.test('a login that samsa cannot do is named', async (t) => {
     ],
     [['sasl.mechanisms=OAUTHBEARER'], /needs sasl.oauthbearer.method=oidc/],
     [['sasl.mechanisms=PLAIN', 'sasl.username=a'], /sasl.password is required/],
-    [['sasl.mechanisms=GSSAPI'], /Unsupported sasl.mechanism GSSAPI/],
+    [['sasl.mechanisms=GSSAPI'], /Unsupported sasl.mechanisms GSSAPI/],
     [
       [
         'sasl.mechanism=AWS_MSK_IAM',

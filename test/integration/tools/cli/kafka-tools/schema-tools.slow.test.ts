@@ -102,8 +102,8 @@ t.test('unsupported properties are errors that omit the value', async (t) => {
     'value.rule.set',
     'use.schema.id',
     'context.name.strategy',
-    'bearer.auth.token',
-    'schema.registry.ssl.truststore.location',
+    'bearer.auth.credentials.source',
+    'schema.registry.proxy.host',
   ]) {
     const result = await produce(
       'avro',
