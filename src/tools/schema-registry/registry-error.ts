@@ -65,6 +65,24 @@ export async function unlessAbsent<T>(lookup: Promise<T>): Promise<T | undefined
   }
 }
 
+/** Tests whether the user lacks a permission. A failed login has the status 401. */
+export const isDenied = (error: unknown): boolean =>
+  error instanceof RegistryError && error.status === 403
+
+/** Tests whether the registry refused one request, rather than the connection or the login. */
+export const isRejection = (error: unknown): error is RegistryError =>
+  error instanceof RegistryError && [403, 404, 409, 422].includes(error.status)
+
+/** Like {@link unlessAbsent}, but returns undefined also if the user lacks the permission. */
+export async function ifReadable<T>(lookup: Promise<T>): Promise<T | undefined> {
+  try {
+    return await unlessAbsent(lookup)
+  } catch (error) {
+    if (isDenied(error)) return undefined
+    throw error
+  }
+}
+
 /** Clients and their tests recognize this error by its first two words. */
 export const invalidSchema = (reason: string): RegistryError =>
   registryError('INVALID_SCHEMA', `Invalid schema: ${reason}`)

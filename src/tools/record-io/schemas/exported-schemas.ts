@@ -2,14 +2,19 @@ import { ErrorCode, KafkaError } from '../../../protocol/errors.ts'
 import { encodedData } from '../../schema-registry/decoding/framing.ts'
 import {
   SCHEMA_TYPES,
+  type SchemaContent,
   type SchemaReference,
   type SubjectSchema,
 } from '../../schema-registry/model.ts'
-import type { SchemaRegistry } from '../../schema-registry/registry.ts'
-import { unlessAbsent } from '../../schema-registry/registry-error.ts'
-import { referredSubject } from '../../schema-registry/state/subject-name.ts'
+import { ifReadable } from '../../schema-registry/registry-error.ts'
+import {
+  contextOf,
+  DEFAULT_CONTEXT,
+  referredSubject,
+} from '../../schema-registry/state/subject-name.ts'
 import { objectAt, requireInteger } from '../values/record-seed.ts'
 import type { RecordContent } from '../write/packed-records.ts'
+import { holdersOf, type IdLookup, placeholderSubject } from './schema-holders.ts'
 
 const PARTS = ['key', 'value'] as const
 const TEXT_FIELDS = ['subject', 'guid', 'schemaType', 'schema']
@@ -39,9 +44,9 @@ export function schemaUses(record: RecordContent): SchemaUse[] {
 }
 
 /** The lookups of a `SchemaRegistry` or `RemoteSchemas` that an export needs. */
-interface SchemaLookup extends Pick<SchemaRegistry, 'schemaById' | 'schemaByGuid' | 'idsOfGuid'> {
+interface SchemaLookup extends IdLookup {
   version(subject: string, version: number, filter: { deleted: true }): Promise<SubjectSchema>
-  versionsOfId(id: number, filter: { deleted: true }): ReturnType<SchemaRegistry['versionsOfId']>
+  lookUp(subject: string, schema: SchemaContent, filter: { deleted: true }): Promise<SubjectSchema>
 }
 
 /** Finds the schemas that the records of an export need. */
@@ -64,7 +69,7 @@ export class SchemaCollector {
     const [first] = this.#missing
     if (first === undefined) return []
     return [
-      `Some records seem to use schemas that are not in the registry, such as schema ${first}. The export does not include them`,
+      `Some records seem to use schemas that are not in the registry, such as schema ${first}, or that this user cannot read. The export does not include them`,
     ]
   }
 
@@ -86,10 +91,11 @@ export class SchemaCollector {
     for (const { part, schema: name } of uses) {
       if (this.#found.has(`${part} ${name}`) || this.#missing.has(name)) continue
       const registry = await this.registry()
-      const schema = await unlessAbsent(
+      const subject = `${this.topic}-${part}`
+      const schema = await ifReadable(
         typeof name === 'string'
-          ? withGuid(registry, name)
-          : registry.schemaById(name, { subject: `${this.topic}-${part}` }),
+          ? withGuid(registry, name, subject)
+          : withId(registry, name, subject),
       )
       if (schema === undefined) {
         if (this.#missing.size === MAX_REMEMBERED_MISSES) this.#missing.clear()
@@ -97,11 +103,7 @@ export class SchemaCollector {
         continue
       }
       this.#found.add(`${part} ${name}`)
-      await this.#add(
-        registry,
-        await withSubject(registry, schema, `${this.topic}-${part}`),
-        schemas,
-      )
+      await this.#add(registry, schema, schemas)
     }
     return schemas
   }
@@ -139,26 +141,43 @@ export class SchemaCollector {
   }
 }
 
-/** Before version 8, Confluent Schema Registry returns the schema of an id without a subject and version. */
-async function withSubject(
-  registry: SchemaLookup,
-  schema: SubjectSchema,
-  preferred: string,
-): Promise<SubjectSchema> {
+async function withId(registry: SchemaLookup, id: number, subject: string): Promise<SubjectSchema> {
+  const schema = await registry.schemaById(id, { subject })
   if (schema.subject !== undefined) return schema
-  const versions = (await unlessAbsent(registry.versionsOfId(schema.id, { deleted: true }))) ?? []
-  const found = versions.find(({ subject }) => subject === preferred) ?? versions[0]
-  return {
-    ...schema,
-    subject: found?.subject ?? `schema-${schema.id}`,
-    version: found?.version ?? 1,
-  }
+  // Before version 8, Confluent Schema Registry returns no subject and version, and so no context.
+  const inOwnSubject = await ifReadable(
+    registry.lookUp(subject, contentOf(schema), { deleted: true }),
+  )
+  if (inOwnSubject?.id === id) return { ...schema, subject, version: inOwnSubject.version }
+  const [holder] = (await holdersOf(registry, { context: DEFAULT_CONTEXT, id })) ?? []
+  return { ...schema, subject: placeholderSubject(id), version: 1, ...holder }
 }
 
-/** The HTTP API returns a GUID's schema and its id separately. */
-async function withGuid(registry: SchemaLookup, guid: string): Promise<SubjectSchema> {
+const contentOf = ({ schemaType, schema, references }: SubjectSchema): SchemaContent => ({
+  schemaType,
+  schema,
+  references,
+})
+
+/** The HTTP API returns a GUID's schema and its ids separately. Each context has its own id. */
+async function withGuid(
+  registry: SchemaLookup,
+  guid: string,
+  subject: string,
+): Promise<SubjectSchema | undefined> {
   const schema = await registry.schemaByGuid(guid)
-  return { ...schema, id: schema.id ?? (await registry.idsOfGuid(guid))[0]!.id }
+  if (schema.id !== undefined) return schema
+  if (schema.subject !== undefined) {
+    const named = await ifReadable(
+      registry.version(schema.subject, schema.version, { deleted: true }),
+    )
+    if (named?.guid === guid) return named
+  }
+  const [first] = await registry.idsOfGuid(guid)
+  if (first === undefined) return undefined
+  const holders = (await holdersOf(registry, first)) ?? []
+  const holder = holders.find((each) => each.subject === subject) ?? holders[0]
+  return { ...schema, id: first.id, subject: placeholderSubject(first.id), version: 1, ...holder }
 }
 
 /** @throws TypeError */
@@ -183,20 +202,21 @@ export function checkExportedSchemas(at: string, value: unknown): readonly Expor
 /** The schemas that a file carries. */
 export class ExportedSchemas {
   readonly #schemas = new Map<string, ExportedSchema>()
-  readonly #guids = new Map<number, string>()
+  readonly #guids = new Map<string, string>()
 
   get schemas(): readonly ExportedSchema[] {
     return [...this.#schemas.values()]
   }
 
-  /** @throws TypeError if two schemas have one id, as in files joined from different registries */
+  /** @throws TypeError if two schemas have one id in one context, as in files joined from different registries */
   add(at: string, schemas: readonly ExportedSchema[]): void {
     for (const schema of schemas) {
       const { id, guid } = schema
-      if ((this.#guids.get(id) ?? guid) !== guid) {
+      const key = `${contextOf(schema.subject)} ${id}`
+      if ((this.#guids.get(key) ?? guid) !== guid) {
         throw new TypeError(`${at}.schemas: an earlier record has another schema with id ${id}`)
       }
-      this.#guids.set(id, guid)
+      this.#guids.set(key, guid)
       this.#schemas.set(versionKey(schema), schema)
     }
   }

@@ -68,7 +68,14 @@ export class SchemaImport {
       missing.push(id)
       keepsIds &&= holder === undefined && !existing.has(subject)
     }
-    if (!keepsIds) await this.#examine(missing)
+    if (keepsIds) return
+    const shared = missing.find((id) => new Set(this.#withId(id).map(({ guid }) => guid)).size > 1)
+    if (shared !== undefined) {
+      throw new TypeError(
+        `the file has schemas of several contexts with id ${shared}, and their ids may change in this registry. No record was written. Import it into a samsa broker that lacks their subjects and ids`,
+      )
+    }
+    await this.#examine(missing)
   }
 
   /**

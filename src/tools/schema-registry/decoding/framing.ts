@@ -20,6 +20,7 @@ export const UNREGISTERED_ID = 2 ** 31 - 1
 const ID_MAGIC = 0
 const GUID_MAGIC = 1
 export const ID_END = 5
+export const LONG_BYTES = 8
 const GUID_END = 17
 
 /** @returns undefined if the data references no schema */
@@ -69,7 +70,7 @@ export const isPlainValue = (record: Pick<LogRecord, 'key' | 'value' | 'headers'
 
 /** Tests whether the data may be a big-endian 64-bit integer. Those from 2^24 up start like a schema id. */
 export const hasSizeOfLong = ({ data, isInHeader }: EncodedData): boolean =>
-  !isInHeader && ID_END + data.length === 8
+  !isInHeader && ID_END + data.length === LONG_BYTES
 
 /** Prefixes data with the magic byte and the schema id, as serializers do. */
 export function framed(id: number, data: Buffer): Buffer {

@@ -10,10 +10,11 @@ import {
 } from '../../../embedded/seed/schema-seed.ts'
 import { versionKey } from '../../../record-io/schemas/exported-schemas.ts'
 import type { CopiedSubject, CopiedVersion } from '../../../record-io/schemas/schema-copy.ts'
-import type { SubjectSource } from '../../../record-io/schemas/subject-history.ts'
+import { readSubjects, type SubjectSource } from '../../../record-io/schemas/subject-history.ts'
+import { subjectsOfTopics } from '../../../record-io/schemas/topic-subjects.ts'
 import type { SchemaType } from '../../../schema-registry/model.ts'
 import { referredSubject } from '../../../schema-registry/state/subject-name.ts'
-import { copySubjects, subjectsOfTopics } from './copy-subjects.ts'
+import { loadableSubjects } from './copy-subjects.ts'
 
 const EXTENSIONS: Readonly<Record<SchemaType, string>> = {
   AVRO: 'avsc',
@@ -47,7 +48,8 @@ export async function copySchemas(
   const copied: CopiedSchemas = { subjects: new Map(), files: new Map(), notes: [] }
   const note = (message: string): void => void copied.notes.push(message)
   const { selected, others } = await subjectsOfTopics(source, topics, note)
-  const all = await copySubjects(source, isFiltered ? selected : [...selected, ...others], note)
+  const names = isFiltered ? selected : [...selected, ...others]
+  const all = await loadableSubjects(await readSubjects(source, names, note), note)
   const subjects = withoutDeleted(all)
   for (const { name, compatibility, versions } of inDependencyOrder(subjects)) {
     copied.subjects.set(name, {
