@@ -17,7 +17,7 @@ import { UnfinishedTransactions } from './unfinished-transactions.ts'
 
 export interface CopyListener {
   /** Receives each batch with data records. */
-  onBatch(batches: Buffer, at: number): void
+  onBatch(batches: Buffer, at: number, topic: string): void
   /** Receives each change of the file's size before it happens. An error ends the copy. */
   onGrowth(bytes: number): void
 }
@@ -111,7 +111,7 @@ export class PartitionFile {
     this.#timestamp = maxTimestamp(batches, at)
     if (isControl(batches, at)) return
     this.recordCount += recordsCount(batches, at)
-    this.listener.onBatch(batches, at)
+    this.listener.onBatch(batches, at, this.start.topic)
   }
 
   async #write(batches: Buffer): Promise<void> {

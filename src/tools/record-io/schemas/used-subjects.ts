@@ -17,8 +17,7 @@ import {
 import { subjectsOfTopics, topicOfSubject } from './topic-subjects.ts'
 
 export interface TopicSchemaUse extends SchemaUse {
-  /** Undefined for any of the topics. */
-  readonly topic: string | undefined
+  readonly topic: string
   /** Whether all the data has the size of a 64-bit integer, which can start like a schema id. */
   readonly mayBeLong: boolean
 }
@@ -42,7 +41,7 @@ export async function readUsedSubjects(
   const inDefault = named.filter(({ name }) => contextOf(name) === DEFAULT_CONTEXT)
   const finder = new SchemaFinder(source, reader, await reader.withReferences(inDefault))
   const results = await mapInBatches(uses, async (use) => {
-    const own = use.topic === undefined ? named : (byTopic.get(use.topic) ?? [])
+    const own = byTopic.get(use.topic) ?? []
     const subjects = await finder.find(use, own)
     return { use, subjects: subjects.filter((each) => !isCoincidence(use, each)) }
   })
@@ -56,9 +55,7 @@ export async function readUsedSubjects(
   // A subject with the topic's name can belong to another team's context.
   const isInUsedContext = ({ name }: CopiedSubject): boolean => {
     const topic = topicOfSubject(name)
-    const used = results
-      .filter(({ use }) => (use.topic ?? topic) === topic)
-      .flatMap(({ subjects }) => subjects)
+    const used = results.flatMap(({ use, subjects }) => (use.topic === topic ? subjects : []))
     return used.length === 0 || used.some((each) => contextOf(each.name) === contextOf(name))
   }
   const subjects = await reader.withReferences([

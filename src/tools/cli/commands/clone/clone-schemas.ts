@@ -13,17 +13,10 @@ import type { UsedSchemas } from './used-schemas.ts'
 export class SourceRegistry {
   /** Undefined without a registry's URL, if `_schemas` has no subjects that this user can read. */
   private readonly source: SubjectSource | undefined
-  /** Whether the registry can have subjects for this user. */
-  readonly hasSubjects: boolean
   readonly close: () => Promise<void>
 
-  private constructor(
-    source: SubjectSource | undefined,
-    hasSubjects: boolean,
-    close: () => Promise<void>,
-  ) {
+  private constructor(source: SubjectSource | undefined, close: () => Promise<void>) {
     this.source = source
-    this.hasSubjects = hasSubjects
     this.close = close
   }
 
@@ -33,10 +26,10 @@ export class SourceRegistry {
     const close = () => formats.close()
     try {
       const hasSubjects = (await listSubjects(schemas, true))?.length !== 0
-      return new SourceRegistry(hasSubjects || isRemote ? schemas : undefined, hasSubjects, close)
+      return new SourceRegistry(hasSubjects || isRemote ? schemas : undefined, close)
     } catch (error) {
       if (hasCode((error as Error).cause, ErrorCode.TOPIC_AUTHORIZATION_FAILED))
-        return new SourceRegistry(undefined, false, close)
+        return new SourceRegistry(undefined, close)
       await close()
       throw error
     }

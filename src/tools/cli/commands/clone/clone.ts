@@ -31,6 +31,7 @@ export async function clone(call: CloneCall): Promise<CommandOutput> {
   const registry = await SourceRegistry.open(call)
   try {
     const plan = await planClone(brokers, options)
+    await registry.checkAccess([...plan.selected.topics.keys()])
     // Every check of the user's access belongs before this point.
     const notes = [...plan.notes]
     const written = await inNewDirectory(call, directory, () =>
@@ -54,7 +55,7 @@ async function copy(
   const progress = new Progress(call.clock)
   try {
     return await writeClone(plan, directory, {
-      onBatch: (batches, at) => used.add(batches, at),
+      onBatch: (batches, at, topic) => used.add(batches, at, topic),
       onProgress: (bytes, total) =>
         progress.update(`copied ${sizeText(bytes)} of about ${sizeText(total)}`),
       copySubjects: (note) => registry.copy([...plan.selected.topics.keys()], used, note),

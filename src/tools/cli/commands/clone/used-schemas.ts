@@ -22,7 +22,7 @@ const noUses = (): PartUses => ({ key: new Map(), value: new Map() })
 export class UsedSchemas {
   /** Whether the values of a topic exceeded the limit. */
   isIncomplete = false
-  readonly #byTopic = new Map<string | undefined, PartUses>()
+  readonly #byTopic = new Map<string, PartUses>()
   #current = noUses()
   readonly #isPlain = plainSpanTest()
 
@@ -35,7 +35,7 @@ export class UsedSchemas {
   }
 
   /** @param topic selects the context of the ids */
-  add(batches: Buffer, at: number, topic?: string): void {
+  add(batches: Buffer, at: number, topic: string): void {
     this.#current = this.#byTopic.getOrInsertComputed(topic, noUses)
     try {
       for (const record of recordsOf(batches, at, undefined, true, this.#skips)) {

@@ -185,7 +185,7 @@ t.test(
     const { source, url } = await registryWith(t, [['events-value', ORDER]])
     const denied = await denying(t, url, /events-value/)
     await t.rejects(
-      checkRegistryAccess(new RemoteSchemas(denied.url), ['events']),
+      clone(t, source, denied.url),
       /denies access to events-value. The user needs Read/,
     )
     await t.rejects(clone(t, source, (await denying(t, url, /./, 401)).url), /status 401/)
