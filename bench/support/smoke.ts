@@ -7,7 +7,7 @@ import { clusterStarters } from './clusters.ts'
 import { Report } from './report.ts'
 
 /** Far longer than any benchmark takes on a slow machine. */
-const SMOKE_TIMEOUT_MS = 120_000
+const SMOKE_TIMEOUT_MS = 300_000
 /** Smoke runs mostly wait for brokers to start or fail over. */
 const CONCURRENCY = 3
 

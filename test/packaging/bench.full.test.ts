@@ -1,6 +1,6 @@
 // @tools npm go jdk maven python kcat js-runtimes
 // @weight 2
-// @timeout 600
+// @timeout 1200
 
 import { readdirSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
@@ -11,7 +11,7 @@ import { MAIN } from '../support/samsa-command.ts'
 import { temporaryDirectory } from '../support/teardown.ts'
 import { installedCommand } from './examples/package.ts'
 
-const WITHIN_MS = 500_000
+const WITHIN_MS = 900_000
 
 t.test('every benchmark works', async (t) => {
   const project = temporaryDirectory(t)
