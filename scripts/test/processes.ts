@@ -6,11 +6,11 @@ export interface TestProcess extends Pick<TestFile, 'tools' | 'weight' | 'timeou
   readonly paths: readonly string[]
 }
 
-/** The folders whose files share processes, and the maximum number of quick files in each. */
+/** The folders whose files share processes, and the maximum number of quick files in each. Those that wait most come first. */
 const SHARED_FOLDERS = [
-  { folder: 'test/integration/', maxFiles: 25 },
-  { folder: 'test/unit/', maxFiles: 140 },
   { folder: 'test/compat/kafkajs/', maxFiles: 25 },
+  { folder: 'test/integration/', maxFiles: 20 },
+  { folder: 'test/unit/', maxFiles: 140 },
 ]
 const MAX_SLOW_FILES = 25
 const SHARED_TIMEOUT_SECONDS = 600

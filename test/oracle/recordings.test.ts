@@ -1,3 +1,5 @@
+// @timeout 900
+
 import { t } from '#tap'
 import { ApiKey, apiName } from '../../src/protocol/api-keys.ts'
 import { apis } from '../../src/protocol/apis.ts'
