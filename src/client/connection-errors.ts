@@ -33,7 +33,7 @@ function likelyCause({ message }: NetworkError, security: ClientSecurity | undef
   if (security.tls === undefined)
     return 'the listener may require TLS: try security.protocol=SASL_SSL'
   return security.login === undefined
-    ? 'the listener may require SASL: try security.protocol=SASL_SSL. If it rejected the client certificate, the broker log has the reason'
+    ? 'the listener may require SASL: try security.protocol=SASL_SSL. If it requires a client certificate or rejected yours, the broker log has the reason'
     : 'check the broker log for the reason'
 }
 

@@ -3,6 +3,7 @@ import {
   baseOffset,
   baseSequence,
   baseTimestamp,
+  COMPRESSION_MASK,
   CompressionType,
   compressionType,
   HEADER_SIZE,
@@ -41,7 +42,8 @@ export function truncatedBatch(
     return true
   }
   recordsOf(buffer, at, undefined, false, skip).next()
-  const type = compressionType(buffer, at) as CompressionType
+  // Kafka's cleaner never compresses an empty batch, and librdkafka aborts on one.
+  const type = count > 0 ? (compressionType(buffer, at) as CompressionType) : CompressionType.NONE
   const batch =
     type === CompressionType.NONE
       ? Buffer.concat([Buffer.alloc(HEADER_SIZE), kept])
@@ -49,7 +51,7 @@ export function truncatedBatch(
   writeHeader(batch, 0, batch.length, {
     baseOffset: baseOffset(buffer, at),
     partitionLeaderEpoch: partitionLeaderEpoch(buffer, at),
-    attributes: attributes(buffer, at),
+    attributes: (attributes(buffer, at) & ~COMPRESSION_MASK) | type,
     lastOffsetDelta: endOffset - 1 - baseOffset(buffer, at),
     baseTimestamp: baseTimestamp(buffer, at),
     maxTimestamp,

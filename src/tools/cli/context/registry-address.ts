@@ -7,6 +7,8 @@ import type { ClientProperties } from './command-config.ts'
 import { registryLogin, registryTls, unsupportedLogin } from './registry-login.ts'
 
 export const URL_PROPERTY = 'schema.registry.url'
+const LOGIN_ADVICE =
+  "Check the schema registry's login: basic.auth.user.info in --command-config, or USER:PASSWORD@ in its URL"
 /** A password can contain a comma, so only one before a scheme, or in a text without a login, separates URLs. */
 const URL_SEPARATOR = /,\s*(?=https?:\/\/|[^@]*$)/i
 
@@ -64,6 +66,6 @@ export function remoteRegistry(
     }),
     tls: () =>
       httpsTls({ ...registryTls(properties), ...(!given && { place: '--command-config' }) }),
-    loginAdvice: unsupportedLogin(properties),
+    loginAdvice: unsupportedLogin(properties) ?? LOGIN_ADVICE,
   })
 }

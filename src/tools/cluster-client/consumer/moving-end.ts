@@ -22,10 +22,15 @@ export class MovingEnd {
   offset: number
   /** Whether the read has given up, so that keys can be missing. */
   isOvertaken = false
+  /** Whether compaction may have replaced a record with one after a fixed end. */
+  hasGap = false
+  readonly #isFixed: boolean
   #passEnd: number
   #passes = 0
 
-  constructor(offset: number) {
+  /** @param isFixed whether the user has named the end, which then stays */
+  constructor(offset: number, isFixed: boolean) {
+    this.#isFixed = isFixed
     this.offset = offset
     this.#passEnd = offset
   }
@@ -35,6 +40,10 @@ export class MovingEnd {
     const { records, lastStableOffset } = fetched
     if (!records || lastStableOffset <= this.offset) return
     if (!hasGap(records, fetchOffset, this.offset)) return
+    if (this.#isFixed) {
+      this.hasGap = true
+      return
+    }
     if (fetchOffset >= this.#passEnd) {
       this.#passEnd = lastStableOffset
       this.isOvertaken = ++this.#passes > MAX_PASSES

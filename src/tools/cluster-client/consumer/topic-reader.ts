@@ -39,7 +39,12 @@ export interface LogRange extends OffsetRange {
   readonly startsAtEarliest?: boolean
   /** Whether the read continues beyond `to` if compaction has replaced records with later ones. */
   readonly endsAtLatest?: boolean
+  /** Whether the range starts at the earliest offset, and the user has named its end. Compaction then causes a warning. */
+  readonly hasNamedEnd?: boolean
 }
+
+export const missingKeysWarning = (partitions: string): string =>
+  `compaction has removed records from ${partitions}. A key is missing if its newer record is after the selected end`
 
 export interface TopicReaderOptions {
   readonly topic: string
@@ -190,7 +195,7 @@ export class TopicReader {
     }
     // A skipped record would count as missing.
     const isComplete = await this.#readAll(
-      { ...range, endsAtLatest: false },
+      { ...range, endsAtLatest: false, hasNamedEnd: false },
       visitSelected,
       pause,
       {
@@ -244,10 +249,11 @@ export class TopicReader {
   async scan(
     range: LogRange,
     advance: (scan: PartitionScan) => Promise<boolean>,
-    options?: ScanOptions,
+    options?: ScanOptions & { readonly onMissingKeys?: () => void },
   ): Promise<boolean> {
     const { isolation, onDamage, warn } = this.options
-    const movingEnd = range.endsAtLatest ? new MovingEnd(range.to) : undefined
+    const { endsAtLatest = false, hasNamedEnd = false } = range
+    const movingEnd = endsAtLatest || hasNamedEnd ? new MovingEnd(range.to, hasNamedEnd) : undefined
     const onDeleted = (deleted: OffsetRange): void => {
       if (range.startsAtEarliest) warn(deletionWarning(deleted))
       else this.reportLoss(deletionWarning(deleted))
@@ -264,6 +270,10 @@ export class TopicReader {
       onDamage,
     })
     const isComplete = await this.#runScan(scan, advance)
+    if (movingEnd?.hasGap) {
+      if (options?.onMissingKeys) options.onMissingKeys()
+      else warn(missingKeysWarning(partitionName(range)))
+    }
     if (isComplete && movingEnd?.isOvertaken) {
       this.reportLoss(
         `${partitionName(range)} is rewritten and compacted faster than it is read, so keys can be missing. Read it faster, or raise its min.compaction.lag.ms`,

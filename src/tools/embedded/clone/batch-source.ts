@@ -26,6 +26,8 @@ export interface BatchListener {
   onResponse(fetched: FetchedRecords, end: number): Promise<boolean>
   /** Receives the offsets that the source has deleted before they were read. */
   onDeleted(deleted: OffsetRange): void
+  /** Is called if compaction may have replaced records with ones after a named end. */
+  onMissingKeys?(): void
 }
 
 /** Reads the undecoded batches of many partitions at once, within a rate limit. */
@@ -129,6 +131,7 @@ export class BatchSource {
       separateFetches: this.#separateFetches,
       maxFetchBytes: this.#fetchBytes,
       onDeleted: listener.onDeleted,
+      onMissingKeys: () => listener.onMissingKeys?.(),
       pace: (bytes) => this.#pace(reader.brokers, bytes),
     })
     return end

@@ -66,7 +66,8 @@ export async function selectRanges(
     const isNamed = from > whole.from || (namedStart > 0 && namedStart === from)
     const firstNamed = isNamed ? from : Math.min(...committed.filter((offset) => offset >= from))
     const hasLostStart = namedStart > 0 && namedStart < whole.from
-    return { ...whole, from, to, endsAtLatest, wantedEnd, firstNamed, hasLostStart }
+    const hasNamedEnd = !endsAtLatest && last === Infinity && from === whole.from
+    return { ...whole, from, to, endsAtLatest, hasNamedEnd, wantedEnd, firstNamed, hasLostStart }
   })
   return Promise.all(ranges)
 }

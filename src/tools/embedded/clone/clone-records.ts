@@ -15,6 +15,8 @@ export interface CopiedPartition {
   readonly recordCount: number
   /** The source's offset at which the copy has ended. */
   readonly sourceEnd: number
+  /** Whether compaction may have replaced records with ones after a named end. */
+  readonly mayLackKeys: boolean
 }
 
 export interface RecordListener extends Pick<CopyListener, 'onBatch'> {
@@ -73,6 +75,7 @@ export class RecordCopy {
 
   async #copy(range: CloneRange, firstFile: PartitionFile): Promise<CopiedPartition> {
     let file = firstFile
+    let mayLackKeys = false
     const sourceEnd = await this.source.read(range, {
       onResponse: async (fetched, end) => {
         await file.add(fetched, end)
@@ -83,9 +86,12 @@ export class RecordCopy {
         // The source never had a gap here, so the records before it are deleted too.
         file = file.restartAt(deleted.to)
       },
+      onMissingKeys: () => {
+        mayLackKeys = true
+      },
     })
     const stored = await file.finish(sourceEnd)
-    return { range, stored, recordCount: file.recordCount, sourceEnd }
+    return { range, stored, recordCount: file.recordCount, sourceEnd, mayLackKeys }
   }
 
   #tooLarge(size: string): Error {
@@ -98,5 +104,5 @@ export class RecordCopy {
 const deletedError = (deleted: OffsetRange): KafkaError =>
   new KafkaError(
     ErrorCode.OFFSET_OUT_OF_RANGE,
-    `OFFSET_OUT_OF_RANGE: the source deleted the selected ${offsetsText(deleted)} during the copy. To copy the remaining records, repeat the command`,
+    `OFFSET_OUT_OF_RANGE: the source deleted the selected ${offsetsText(deleted)} during the copy. To copy the remaining records, repeat the command, with a higher --max-rate if it has one`,
   )

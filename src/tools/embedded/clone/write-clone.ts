@@ -4,6 +4,7 @@ import { writePrivateFile } from '../../../env/disk/host-files.ts'
 import { schemaValidationConfigs } from '../../../metadata/config/schema-validation.ts'
 import { partitionName } from '../../../protocol/topic-partition.ts'
 import { listed } from '../../../util/format.ts'
+import { missingKeysWarning } from '../../cluster-client/consumer/topic-reader.ts'
 import type { CopiedSubject } from '../../record-io/schemas/schema-copy.ts'
 import {
   CLONE_FORMAT,
@@ -96,7 +97,14 @@ function describeRanges(copied: readonly CopiedPartition[]): string[] {
   const blocked = copied
     .filter(({ range, sourceEnd }) => sourceEnd < range.wantedEnd)
     .map(({ range, sourceEnd }) => `${partitionName(range)} at offset ${sourceEnd}`)
+  const compacted = copied
+    .filter(({ mayLackKeys }) => mayLackKeys)
+    .map(({ range }) => partitionName(range))
   const notes: string[] = []
+  if (compacted.length > 0)
+    notes.push(
+      `warning: ${missingKeysWarning(listed(compacted))}. To copy every key, omit --until and --num`,
+    )
   if (trimmed.length > 0)
     notes.push(`the source has deleted older records, so the clone starts ${listed(trimmed)}`)
   if (blocked.length > 0)

@@ -113,7 +113,13 @@ export class SchemaCollector {
     this.#exported.add(versionKey(found))
     for (const { subject, version } of found.references) {
       const name = referredSubject(found.subject, subject)
-      await this.#add(registry, await registry.version(name, version, { deleted: true }), into)
+      const referred = await ifReadable(registry.version(name, version, { deleted: true }))
+      if (referred === undefined) {
+        throw new Error(
+          `${found.subject} references version ${version} of ${name}, which the schema registry lacks or denies. Grant Read on that subject, or export without schemas with --skip-schemas`,
+        )
+      }
+      await this.#add(registry, referred, into)
     }
     const {
       id,

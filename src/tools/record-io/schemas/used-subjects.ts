@@ -49,7 +49,7 @@ export async function readUsedSubjects(
   if (missing.length > 0) {
     const ids = listed([...new Set(missing.map(({ use }) => `${use.schema}`))])
     note(
-      `the values seem to use schemas that the source's registry lacks, or that this user cannot read: ${ids}`,
+      `warning: the values seem to use schema ids that the source's registry lacks, or that this user cannot read: ${ids}`,
     )
   }
   // A subject with the topic's name can belong to another team's context.

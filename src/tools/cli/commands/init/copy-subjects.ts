@@ -51,10 +51,15 @@ async function withoutRejected(
         const name = referredSubject(subject, each.subject)
         return !names.has(name) || rejected.has(`${each.version} ${name}`)
       })
-      const reason = cause
-        ? `it references an omitted version of ${cause.subject}`
-        : `samsa rejects it: ${error.message}`
-      note(`omitted version ${version} of the subject ${subject}, because ${reason}`)
+      let reason = `samsa rejects it: ${error.message}`
+      if (cause !== undefined) {
+        reason = names.has(referredSubject(subject, cause.subject))
+          ? `it references an omitted version of ${cause.subject}`
+          : `it references ${cause.subject}, which the registry lacks or denies. Grant Read on that subject`
+      }
+      note(
+        `warning: omitted version ${version} of the subject ${subject}, so its records cannot be decoded: ${reason}`,
+      )
       rejected.add(`${version} ${subject}`)
     }
   }

@@ -1,5 +1,6 @@
 import { parseTimeOfDay } from '../../../../util/time-of-day.ts'
 import { END, FIRST, type Position } from '../../../admin/position.ts'
+import type { OffsetRange } from '../../../cluster-client/consumer/fetched-records.ts'
 import type { TimeRange } from '../../../cluster-client/consumer/time-range.ts'
 import type { LogRange } from '../../../cluster-client/consumer/topic-reader.ts'
 import { UsageError } from '../../parsing/usage.ts'
@@ -63,14 +64,16 @@ export const selectedTimes = (range: RecordRange): TimeRange =>
   range.isByPosition ? {} : timesOf(range)
 
 /** Returns the bounds that the user has left to the log, which move with it. */
-export const openBounds = ({
+export function openBounds({
   from,
   shift,
   until = END,
-}: RecordRange): Pick<LogRange, 'startsAtEarliest' | 'endsAtLatest'> => ({
-  startsAtEarliest: shift === 0 && (from === FIRST || ('offset' in from && from.offset === 0)),
-  endsAtLatest: until === END,
-})
+}: RecordRange): Omit<LogRange, keyof OffsetRange> {
+  const startsAtEarliest =
+    shift === 0 && (from === FIRST || ('offset' in from && from.offset === 0))
+  const endsAtLatest = until === END
+  return { startsAtEarliest, endsAtLatest, hasNamedEnd: startsAtEarliest && !endsAtLatest }
+}
 
 /** Whether a start such as `10:30` could be a time of day, as well as a range of offsets. */
 const isAmbiguous = (call: ReadCall, text: string): boolean =>

@@ -132,6 +132,7 @@ async function openSource(
       to: Math.min(selected.to, each.to),
       startsAtEarliest: false,
       endsAtLatest: false,
+      hasNamedEnd: false,
       hasOpenTransaction: each.hasOpenTransaction && !selection.isFixed,
     }
   })

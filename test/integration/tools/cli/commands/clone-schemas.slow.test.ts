@@ -168,15 +168,27 @@ t.test('a schema whose subject is denied is copied by id, or reported', async (t
 
 t.test('a denied reference is reported', async (t) => {
   const references = [{ name: 'Salary', subject: 'salary', version: 1 }]
-  const { source, url } = await registryWith(t, [
+  const { source, url, events } = await registryWith(t, [
     ['salary', SALARY],
     ['events-value', record('Raise', { to: 'Salary' }), { references }],
   ])
-  const { notes } = await clone(t, source, (await denying(t, url, /salary/)).url)
-  t.strictSame(notes.slice(0, 2), [
-    'omitted subjects that this user cannot read: salary',
-    'omitted version 1 of the subject events-value, because it references an omitted version of salary',
-  ])
+  await events.produce({ value: framed(2, SEVEN) })
+  // Karapace hides a denied subject behind 404.
+  for (const status of [403, 404]) {
+    const denied = (await denying(t, url, /salary/, status)).url
+    const { notes } = await clone(t, source, denied)
+    t.ok(
+      notes.includes(
+        'warning: omitted version 1 of the subject events-value, so its records cannot be decoded: it references salary, which the registry lacks or denies. Grant Read on that subject',
+      ),
+    )
+    const exporting = ['export', 'events', join(temporaryDirectory(t), 'events.jsonl')] as const
+    await t.rejects(
+      samsa(source, ...exporting, '--schema-registry', denied),
+      /events-value references version 1 of salary, .* Grant Read .* --skip-schemas/,
+    )
+    await t.resolves(samsa(source, ...exporting, '--skip-schemas'))
+  }
 })
 
 t.test(
@@ -188,7 +200,10 @@ t.test(
       clone(t, source, denied.url),
       /denies access to events-value. The user needs Read/,
     )
-    await t.rejects(clone(t, source, (await denying(t, url, /./, 401)).url), /status 401/)
+    await t.rejects(
+      clone(t, source, (await denying(t, url, /./, 401)).url),
+      /status 401.*schema registry's login/,
+    )
   },
 )
 

@@ -178,6 +178,7 @@ t.test('only compaction moves the end, and never one that the user has named', a
     await endAfter('--topics table --last 99', () => rewrite(source, { c: 'new' })),
     logEndOffset,
   )
+  expectWarning(t, /^compaction has removed records from table-0. A key is missing if/)
   const exported = await during(
     1,
     () => linesOf('export table --until 6'),
@@ -187,6 +188,19 @@ t.test('only compaction moves the end, and never one that the user has named', a
     exported.map((line) => JSON.parse(line).key),
     ['e', 'f'],
   )
+})
+
+t.test('a clone with an end warns if compaction can have moved keys beyond it', async (t) => {
+  const topics = { table, events: { records: numbered(3) } }
+  const { source, clone } = await start(t, { seed: { topics } })
+  t.strictSame((await clone('--topics table,events --num 2')).notes, [])
+  await rewrite(source, { b: 'new' })
+  for (const end of ['--num 4', '--until 4']) {
+    assertMatch(t, (await clone(`--topics table ${end}`)).notes, [
+      /^warning: compaction has removed records from table-0\. .* omit --until and --num$/,
+    ])
+  }
+  t.strictSame((await clone('--topics table')).notes, [])
 })
 
 t.test('a clone that compaction always overtakes ends with an error', async (t) => {
@@ -442,17 +456,20 @@ t.test('a clone of 2,000 partitions takes fewer than 100 fetches', async (t) => 
   t.equal(await copy.topic('wide').count(), records.length)
 })
 
-t.test('a clone of more partitions than a connection has requests finishes under a quota', async (t) => {
-  const partitions = 200
-  const value = 'x'.repeat(5000)
-  const records = Array.from({ length: partitions }, (_, partition) => ({ partition, value }))
-  const { source, clone } = await start(t, {
-    config: { 'quota.window.num': '2' },
-    seed: { topics: { wide: { partitions, records } } },
-  })
-  await limitFetchRate(t, source, 700_000)
-  t.equal((await clone('--topics wide')).topics[0].records, partitions)
-})
+t.test(
+  'a clone of more partitions than a connection has requests finishes under a quota',
+  async (t) => {
+    const partitions = 200
+    const value = 'x'.repeat(5000)
+    const records = Array.from({ length: partitions }, (_, partition) => ({ partition, value }))
+    const { source, clone } = await start(t, {
+      config: { 'quota.window.num': '2' },
+      seed: { topics: { wide: { partitions, records } } },
+    })
+    await limitFetchRate(t, source, 700_000)
+    t.equal((await clone('--topics wide')).topics[0].records, partitions)
+  },
+)
 
 t.test('the rate limit applies to all partitions together', async (t) => {
   const records = Array.from({ length: 20 }, (_, partition) => ({
