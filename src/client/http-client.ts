@@ -20,7 +20,8 @@ const TIMED_OUT = 'ABORT_ERR'
 const NOT_PROCESSED: readonly Reason[] = [408, TOO_MANY_REQUESTS, 'ECONNREFUSED', 'EAI_AGAIN']
 /** Temporary failures of a request that may have had its effect. */
 const MAYBE_PROCESSED: readonly Reason[] = [500, 502, 503, 504, 'ECONNRESET', 'EPIPE']
-const REDIRECTS = [301, 302, 307, 308]
+const SEE_OTHER = 303
+const REDIRECTS = [301, 302, SEE_OTHER, 307, 308]
 const MAX_REDIRECTS = 5
 const NODE_TRUST = { advice: { trust: 'the file of NODE_EXTRA_CA_CERTS' } }
 
@@ -160,11 +161,13 @@ export class HttpClient {
     signal: AbortSignal,
   ): Promise<IncomingResponse> {
     let url = first
+    let current = request
     for (let redirects = 0; redirects <= MAX_REDIRECTS; redirects++) {
       const send = url.origin === first.origin ? this.#send : httpSender()
-      const response = await send(url, request, signal)
+      const response = await send(url, current, signal)
       if (!REDIRECTS.includes(response.status) || response.location === undefined) return response
       url = new URL(response.location, url)
+      if (response.status === SEE_OTHER) current = { method: 'GET', headers: request.headers }
       if (url.origin !== first.origin && request.headers.authorization !== undefined) {
         throw new Error(
           `it redirects to ${url.origin}, and credentials are not sent to another origin. If you trust that address, specify it instead`,

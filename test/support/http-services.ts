@@ -25,7 +25,7 @@ export interface MockRequest {
 export interface MockResponse {
   readonly status?: number
   readonly headers?: Readonly<Record<string, string>>
-  /** Anything but a string is sent as JSON. */
+  /** Anything but a string or a buffer is sent as JSON. */
   readonly body?: unknown
 }
 
@@ -45,7 +45,8 @@ export async function serve(
     const request = { method, url, headers, body: await text(incoming) }
     requests.push(request)
     const { status = 200, headers: own, body = '' } = await respond(request)
-    response.writeHead(status, own).end(typeof body === 'string' ? body : JSON.stringify(body))
+    const isRaw = typeof body === 'string' || Buffer.isBuffer(body)
+    response.writeHead(status, own).end(isRaw ? body : JSON.stringify(body))
   }
   const server = tls === undefined ? createServer(listener) : createSecureServer(tls, listener)
   await once(server.listen(0, '127.0.0.1'), 'listening')

@@ -1,8 +1,10 @@
 import type { Agent, IncomingMessage } from 'node:http'
+import { gunzipSync } from '../zlib.ts'
 import { NetworkError } from './network.ts'
 import { type TlsClient, verificationOptions } from './tls-client.ts'
 
 const CONNECT_TIMEOUT_MS = 10_000
+const MAX_UNZIPPED_BYTES = 256 * 1024 * 1024
 
 export interface OutgoingRequest {
   readonly method: string
@@ -47,13 +49,18 @@ export function httpSender(loadTls?: () => Promise<TlsClient>): HttpSender {
       })
       outgoing.end(body)
     })
-    const chunks = await Array.fromAsync<Buffer>(response)
+    const received = Buffer.concat(await Array.fromAsync<Buffer>(response))
+    // Some proxies compress although the request has no Accept-Encoding.
+    const isZipped = response.headers['content-encoding'] === 'gzip' && received.length > 0
+    const bytes = isZipped
+      ? gunzipSync(received, { maxOutputLength: MAX_UNZIPPED_BYTES })
+      : received
     return {
       status: response.statusCode!,
       statusText: response.statusMessage ?? '',
       location: response.headers.location,
       retryAfter: response.headers['retry-after'],
-      text: new TextDecoder().decode(Buffer.concat(chunks)),
+      text: new TextDecoder().decode(bytes),
     }
   }
 }

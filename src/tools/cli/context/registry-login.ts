@@ -46,13 +46,13 @@ export function unsupportedLogin(properties: ClientProperties): string | undefin
 /** The login reports invalid settings when it is first used, because a command may not need the registry. */
 export function registryLogin(properties: ClientProperties): HttpLogin | undefined {
   const given = (name: string): string | undefined => registrySetting(properties, name).value
-  const bearerSource =
-    given(BEARER_SOURCE)?.toUpperCase() ?? (given('bearer.auth.token') && 'STATIC_TOKEN')
+  const userInfo = given('basic.auth.user.info')
+  const hasOnlyToken = userInfo === undefined && given('bearer.auth.token') !== undefined
+  const bearerSource = given(BEARER_SOURCE)?.toUpperCase() ?? (hasOnlyToken && 'STATIC_TOKEN')
   if (bearerSource && SOURCES[BEARER_SOURCE]!.includes(bearerSource))
     return bearerLogin(properties, bearerSource)
   if (given(BASIC_SOURCE)?.toUpperCase() === 'SASL_INHERIT')
     return async () => basicLogin(saslUserInfo(properties))()
-  const userInfo = given('basic.auth.user.info')
   return userInfo === undefined ? undefined : basicLogin(userInfo)
 }
 

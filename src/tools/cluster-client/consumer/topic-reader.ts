@@ -39,7 +39,7 @@ export interface LogRange extends OffsetRange {
   readonly startsAtEarliest?: boolean
   /** Whether the read continues beyond `to` if compaction has replaced records with later ones. */
   readonly endsAtLatest?: boolean
-  /** Whether the range starts at the earliest offset, and the user has named its end. Compaction then causes a warning. */
+  /** Whether the user has fixed the end. Compaction then causes a warning. */
   readonly hasNamedEnd?: boolean
 }
 

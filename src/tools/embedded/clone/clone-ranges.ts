@@ -66,7 +66,7 @@ export async function selectRanges(
     const isNamed = from > whole.from || (namedStart > 0 && namedStart === from)
     const firstNamed = isNamed ? from : Math.min(...committed.filter((offset) => offset >= from))
     const hasLostStart = namedStart > 0 && namedStart < whole.from
-    const hasNamedEnd = !endsAtLatest && last === Infinity && from === whole.from
+    const hasNamedEnd = !endsAtLatest
     return { ...whole, from, to, endsAtLatest, hasNamedEnd, wantedEnd, firstNamed, hasLostStart }
   })
   return Promise.all(ranges)

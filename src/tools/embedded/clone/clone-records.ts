@@ -9,6 +9,10 @@ import type { BatchSource } from './batch-source.ts'
 import type { CloneRange } from './clone-ranges.ts'
 import { type CopyListener, PartitionFile } from './partition-file.ts'
 
+const FURTHER_SAMPLES = [1 / 4, 1 / 2, 3 / 4]
+
+const sum = (numbers: readonly number[]): number => numbers.reduce((total, each) => total + each, 0)
+
 export interface CopiedPartition {
   readonly range: CloneRange
   readonly stored: ClonedPartition
@@ -40,13 +44,13 @@ export class RecordCopy {
   /** Samples each range. @throws Error if the user may not read a topic, or the estimate exceeds the limit */
   async check(): Promise<void> {
     const denied = new Set<string>()
-    await this.source.map(this.ranges, async (range) => {
+    const estimates = await this.source.map(this.ranges, async (range) => {
       try {
-        const bytes = await this.source.estimate(range)
-        this.#estimate += bytes
+        return await this.source.estimate(range)
       } catch (error) {
         if (!hasCode(error, ErrorCode.TOPIC_AUTHORIZATION_FAILED)) throw error
         denied.add(range.topic)
+        return 0
       }
     })
     if (denied.size > 0) {
@@ -55,7 +59,27 @@ export class RecordCopy {
         `TOPIC_AUTHORIZATION_FAILED: the user lacks the Read permission on ${listed([...denied].sort())}. Grant it, or select other topics with --topics`,
       )
     }
+    this.#estimate = sum(estimates)
+    if (this.#estimate <= this.maxBytes) return
+    // A few large records must not cause a refusal. The limit still applies during the copy.
+    const lower = await this.source.map([...this.ranges.entries()], ([index, range]) =>
+      this.#lowestEstimate(range, estimates[index]!),
+    )
+    this.#estimate = sum(lower)
     if (this.#estimate > this.maxBytes) throw this.#tooLarge(`about ${sizeText(this.#estimate)}`)
+  }
+
+  /** Samples further places of a range, and extrapolates from the one with the smallest records. */
+  async #lowestEstimate(range: CloneRange, first: number): Promise<number> {
+    const length = range.to - range.from
+    let lowest = first
+    for (const fraction of FURTHER_SAMPLES) {
+      const from = range.from + Math.floor(length * fraction)
+      if (from === range.from) continue
+      const rest = await this.source.estimate({ ...range, from })
+      lowest = Math.min(lowest, Math.round((rest * length) / (range.to - from)))
+    }
+    return lowest
   }
 
   /** @throws KafkaError, or the error of the file system */

@@ -103,7 +103,7 @@ function describeRanges(copied: readonly CopiedPartition[]): string[] {
   const notes: string[] = []
   if (compacted.length > 0)
     notes.push(
-      `warning: ${missingKeysWarning(listed(compacted))}. To copy every key, omit --until and --num`,
+      `warning: ${missingKeysWarning(listed(compacted))}. To copy every key, omit --until, --num and --last`,
     )
   if (trimmed.length > 0)
     notes.push(`the source has deleted older records, so the clone starts ${listed(trimmed)}`)

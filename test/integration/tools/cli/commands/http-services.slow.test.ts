@@ -2,6 +2,7 @@
 
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { gzipSync } from 'node:zlib'
 import { type Test, t } from '#tap'
 import { type RunningBroker, startBroker } from '../../../../../src/index.ts'
 import { Authority } from '../../../../../src/security/authority/authority.ts'
@@ -208,6 +209,10 @@ t.test("the registry gets the login of the serializers' settings", async (t) => 
   t.has(await headersOf('bearer.auth.credentials.source=STATIC_TOKEN', 'bearer.auth.token=a.b'), {
     authorization: 'Bearer a.b',
   })
+  t.has(await headersOf('bearer.auth.token=a.b'), { authorization: 'Bearer a.b' })
+  t.has(await headersOf('bearer.auth.token=a.b', 'basic.auth.user.info=u:p'), {
+    authorization: `Basic ${btoa('u:p')}`,
+  })
   const oauth = [
     'credentials.source=OAUTHBEARER',
     `issuer.endpoint.url=${endpoint.url}`,
@@ -277,6 +282,17 @@ t.test('credentials follow a redirect only within their origin', async (t) => {
   const address = `schema.registry.url=${(await serve(t, redirect, TLS)).url}`
   await t.rejects(listSubjects(t, address, ...lines.map((l) => `schema.registry.ssl.${l}`)))
   t.strictSame(mutual.requests, [], 'nor does a client certificate')
+})
+
+t.test('a compressed response and a 303 work', async (t) => {
+  const zipped = { headers: { 'content-encoding': 'gzip' }, body: gzipSync('[]') }
+  const proxy = await registryProxy(t, REGISTRY, ({ url }) => {
+    if (url.startsWith('/zipped')) return zipped
+    if (!url.startsWith('/other')) return undefined
+    return { status: 303, headers: { location: url.slice('/other'.length) } }
+  })
+  await t.resolves(listSubjects(t, `schema.registry.url=${proxy.url}/zipped`))
+  t.match(await listSubjects(t, `schema.registry.url=${proxy.url}/other`), /orders-value/)
 })
 
 t.test('a response of another shape names its route', async (t) => {

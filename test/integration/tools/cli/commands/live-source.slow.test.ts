@@ -192,15 +192,30 @@ t.test('only compaction moves the end, and never one that the user has named', a
 
 t.test('a clone with an end warns if compaction can have moved keys beyond it', async (t) => {
   const topics = { table, events: { records: numbered(3) } }
-  const { source, clone } = await start(t, { seed: { topics } })
+  const { source, clone, during } = await start(t, { seed: { topics } })
   t.strictSame((await clone('--topics table,events --num 2')).notes, [])
   await rewrite(source, { b: 'new' })
   for (const end of ['--num 4', '--until 4']) {
     assertMatch(t, (await clone(`--topics table ${end}`)).notes, [
-      /^warning: compaction has removed records from table-0\. .* omit --until and --num$/,
+      /^warning: compaction has removed records from table-0\. .* omit --until, --num and --last$/,
     ])
   }
   t.strictSame((await clone('--topics table')).notes, [])
+  t.strictSame((await clone('--topics table --last 99')).notes, [])
+  const { notes } = await during(
+    FIRST_COPY_FETCH,
+    () => clone('--topics table --last 99'),
+    () => rewrite(source, { c: 'new' }),
+  )
+  assertMatch(t, notes, [/^warning: compaction has removed records from table-0/])
+})
+
+t.test('one large record does not make a small topic too large', async (t) => {
+  const { source, clone } = await start(t, { seed: { topics: { events: {} } } })
+  await source.topic('events').produce('x'.repeat(700_000))
+  await source.seed({ topics: { events: { records: numbered(3000) } } })
+  t.equal((await clone('--topics events')).topics[0].records, 3001)
+  await t.rejects(clone('--topics events --max-size 500kB'), /would have at least .* is 500 kB/)
 })
 
 t.test('a clone that compaction always overtakes ends with an error', async (t) => {
