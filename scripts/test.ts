@@ -19,6 +19,8 @@ const SHORT_LIVED = [
   '--initial-old-space-size=512',
   '--single-threaded-gc',
 ]
+/** The lowest time limit of a test at its soak size. */
+const SOAK_TIMEOUT_SECONDS = 3600
 const PROGRESS_MS = 60_000
 /** The total weight of concurrent processes. Most tests also wait, so it exceeds the number of cores. */
 const CAPACITY = Math.min(availableParallelism() + 2, 8)
@@ -133,7 +135,11 @@ const progress = setInterval(() => {
 
 async function runAndReport(tests: TestProcess): Promise<void> {
   running.add(tests.label)
-  const { counts, wallSeconds, cpuSeconds } = await runProcess(tests, optionsFor(tests))
+  const timeoutSeconds = Math.max(tests.timeoutSeconds, flags.soak ? SOAK_TIMEOUT_SECONDS : 0)
+  const { counts, wallSeconds, cpuSeconds } = await runProcess(
+    { ...tests, timeoutSeconds },
+    optionsFor(tests),
+  )
   running.delete(tests.label)
   addCounts(totals, counts)
   const times = `${Math.round(wallSeconds)} s, ${Math.round(cpuSeconds)} s CPU`

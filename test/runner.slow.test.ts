@@ -259,8 +259,11 @@ t.test('any ten consecutive days run each file of the full tier once', async (t)
     full,
     listTestPaths().filter((path) => path.endsWith('.full.test.ts')),
   )
-  const heavy = tenths.map((tenth) => tenth.filter(({ weight }) => weight > 1).length)
-  t.ok(Math.max(...heavy) - Math.min(...heavy) <= 1)
+  const longest = tenths.map((tenth) => tenth.filter(({ timeoutSeconds }) => timeoutSeconds > 900))
+  t.ok(
+    longest.every(({ length }) => length <= 1),
+    'no tenth has two of the longest files',
+  )
   t.equal(
     tenthOfDate(new Date('2027-01-08T00:00:00Z')),
     tenthOfDate(new Date('2027-01-08T23:59:59Z')),

@@ -18,11 +18,11 @@ export interface Selection {
 export const tenthOfDate = (date: Date): number =>
   (Math.floor(date.getTime() / DAY_MS) % TENTHS) + 1
 
-/** Deals out the full tier from its heaviest file on, so that the tenths take similar times. */
+/** Deals out the full tier from its longest time limit on, so that the tenths take similar times. */
 function filesOfTenth(files: readonly TestFile[], tenth: number): TestFile[] {
   return files
     .filter(({ tier }) => tier === 'full')
-    .toSorted((a, b) => b.weight - a.weight || b.timeoutSeconds - a.timeoutSeconds)
+    .toSorted((a, b) => b.timeoutSeconds - a.timeoutSeconds || b.weight - a.weight)
     .filter((_, index) => index % TENTHS === tenth - 1)
 }
 

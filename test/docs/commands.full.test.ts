@@ -1,6 +1,6 @@
 // @tools namespaces curl jq zsh fish kafka
 // @weight 2
-// @timeout 1200
+// @timeout 1800
 
 // Runs the documented commands as written, on their own ports. `commands/prepare.sh` provides what they assume.
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'

@@ -1,6 +1,6 @@
 // @tools namespaces curl jq zsh fish kafka
 // @weight 2
-// @timeout 1200
+// @timeout 900
 
 import { chmodSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { delimiter, join } from 'node:path'

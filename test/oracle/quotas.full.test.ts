@@ -1,6 +1,6 @@
 // @tools jdk latest-kafka kafka
 // @weight 2
-// @timeout 1500
+// @timeout 900
 
 import { t } from '#tap'
 import { startBroker } from '../../src/index.ts'

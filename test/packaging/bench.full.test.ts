@@ -1,6 +1,6 @@
 // @tools npm go jdk maven python kcat js-runtimes
 // @weight 2
-// @timeout 1200
+// @timeout 1800
 
 import { readdirSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'

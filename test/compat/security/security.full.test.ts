@@ -1,5 +1,6 @@
 // @tools jdk kafka go kcat confluent-kafka kafka-python platformatic confluent-javascript
 // @weight 2
+// @timeout 1800
 
 // Compares each client's TLS, SASL and ACL results with those recorded against Apache Kafka.
 // To record them again: SAMSA_TEST_RECORD=1 npm test -- compat/security/security

@@ -1,6 +1,6 @@
 // @tools jdk kafka go confluent-kafka aiokafka
 // @weight 2
-// @timeout 3600
+// @timeout 900
 
 // Checks waits, resets and the diagnosis against what the handlers of real consumers receive.
 import { join } from 'node:path'

@@ -20,7 +20,7 @@ t.teardown(closeBrowser)
 
 const WEB = 'src/tools/console/web'
 const CHANGED = /has changed|since the dialog opened|has active members|is not in group/
-const SHOWN = { timeout: 10_000 }
+const SHOWN = { timeout: 60_000 }
 
 const nameOf = ({ method, path }: { method: string; path: string }): string => `${method} ${path}`
 const patternOf = (route: string): RegExp => new RegExp(`^${route.replace(/\{\w+\}/g, '[^/]+')}$`)

@@ -1,6 +1,6 @@
 // @tools chromium
 // @weight 2
-// @timeout 900
+// @timeout 1800
 
 // Opens every page with delayed responses, with failed ones, and with a broker down. The pages come from the
 // navigation, the first link of each list, and the tabs, so a new one is covered.

@@ -1,6 +1,6 @@
 // @tools chromium firefox
 // @weight 2
-// @timeout 1800
+// @timeout 900
 
 import { readdirSync, readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'

@@ -1,6 +1,6 @@
 // @tools chromium firefox
 // @weight 2
-// @timeout 1800
+// @timeout 900
 
 import axe from 'axe-core'
 import type { Page } from 'playwright-core'

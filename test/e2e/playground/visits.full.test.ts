@@ -1,6 +1,6 @@
 // @tools chromium firefox
 // @weight 2
-// @timeout 1800
+// @timeout 900
 
 // Leaves a view of the playground, and returns to it.
 

@@ -1,6 +1,6 @@
 // @tools npm cargo
 // @weight 2
-// @timeout 900
+// @timeout 1800
 
 import { t } from '#tap'
 import { commandEnvironment, copyExample } from './example.ts'

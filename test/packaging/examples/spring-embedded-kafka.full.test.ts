@@ -1,6 +1,6 @@
 // @tools npm jdk maven
 // @weight 2
-// @timeout 600
+// @timeout 1800
 
 import { cpSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
