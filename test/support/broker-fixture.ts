@@ -90,7 +90,8 @@ export class FixtureClient {
   async request(api: ApiName, version: number, body: object): Promise<Body> {
     const response = await this.send(api, version, body)
     if (response.kind === 'response') return response.body
-    throw new Error(`${api}: ${response.kind}`)
+    const reason = response.kind === 'closed' ? 'the connection closed' : 'timed out'
+    throw new Error(`${api} has no response: ${reason}`)
   }
 
   /** Sends a request and returns its outcome: a response, a disconnect or a timeout. */
