@@ -5,7 +5,7 @@
 // protobuf write the records and verify the results. RANDOM_RECORDS_SEEDS=1-500 selects the seeds.
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { type Test, t } from '#tap'
+import { expectWarning, type Test, t } from '#tap'
 import { type RunningBroker, startBroker } from '../../../src/index.ts'
 import { runCommand } from '../../../src/tools/cli/run.ts'
 import { framed } from '../../../src/tools/schema-registry/decoding/framing.ts'
@@ -83,6 +83,8 @@ async function exportAndImport(t: Test, source: RunningBroker, cases: readonly C
       })),
     )
   const file = join(directory, 'export.jsonl')
+  expectWarning(t, /Schema \d+ has id \d+ in this registry, so its records now use that id$/)
+  expectWarning(t, /the record.key starts like schema id \d+, .* Such keys keep their bytes$/)
   await source.seed({ topics: { t: { records: recordsFrom(1) } } })
   await samsa(source, 'export', 't', file)
   const shown = await show(source, 't')

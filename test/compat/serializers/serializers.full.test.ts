@@ -12,6 +12,7 @@ import { startBroker } from '../../../src/index.ts'
 import { runCommand } from '../../../src/tools/cli/run.ts'
 import { runOwnTool } from '../../support/own-tool.ts'
 import { ciOrSoak } from '../../support/soak.ts'
+import { WITHOUT_NOTES } from '../../support/stderr.ts'
 import { temporaryDirectory } from '../../support/teardown.ts'
 
 interface Case {
@@ -44,13 +45,18 @@ const confluent = async (type: string, ...more: string[]) =>
     await output(PYTHON, '-B', `${HERE}/confluent_reference.py`, url, type, first!, last!, ...more),
   )
 
+/** Some seeds generate the largest date, which is imported with a warning. Any other warning fails the test. */
+function printStderr(line: string): void {
+  if (!/2147483647 .* is after the year 9999/.test(line)) WITHOUT_NOTES.printStderr(line)
+}
+
 async function samsa(name: string, ...args: string[]): Promise<string> {
   let text = ''
   const write = async (data: unknown) => {
     text += String(data)
   }
   const target = ['--bootstrap', broker.bootstrapServers, '--schema-registry', url]
-  await runCommand(name, [...args, ...target], {}, write, { write, notify: write })
+  await runCommand(name, [...args, ...target], {}, write, { write, notify: write, printStderr })
   return text
 }
 
