@@ -12,7 +12,7 @@ import type { Clock } from '../../../env/time/clock.ts'
 import { ConfigException } from '../../../metadata/config/config-exception.ts'
 import { excerpt } from '../../../util/format.ts'
 import { textOrLatin1 } from '../../../util/text.ts'
-import { type HttpsSettings, httpsTls } from '../../tls/https-settings.ts'
+import { type HttpsSettings, httpsTls } from '../../https-settings.ts'
 import type { IssuedToken } from './token-cache.ts'
 
 const TIMEOUT_MS = 10_000

@@ -1,5 +1,5 @@
 import type { HttpAddress } from '../../../client/http-client.ts'
-import { httpsTls } from '../../../security/tls/https-settings.ts'
+import { httpsTls } from '../../../security/https-settings.ts'
 import { registryAddress } from '../../schema-registry/registry-transport.ts'
 import { RemoteSchemas } from '../../schema-registry/remote-schemas.ts'
 import { UsageError } from '../parsing/usage.ts'

@@ -4,10 +4,10 @@ import { basicLogin, type HttpLogin } from '../../../client/http-credentials.ts'
 import { systemClock } from '../../../env/time/clock.ts'
 import { ConfigException } from '../../../metadata/config/config-exception.ts'
 import { once } from '../../../protocol/once.ts'
+import type { HttpsSettings } from '../../../security/https-settings.ts'
 import type { JaasOptions } from '../../../security/sasl/jaas-config.ts'
 import type { Setting, TokenSettings } from '../../../security/sasl/oauth/token-retriever.ts'
 import { settingOf } from '../../../security/sasl/oauth/token-settings.ts'
-import type { HttpsSettings } from '../../../security/tls/https-settings.ts'
 import {
   clientJaas,
   issuedToken,

@@ -1,5 +1,5 @@
-import type { TlsClient } from '../../env/net/tls-client.ts'
-import { ConfigException } from '../../metadata/config/config-exception.ts'
+import type { TlsClient } from '../env/net/tls-client.ts'
+import { ConfigException } from '../metadata/config/config-exception.ts'
 
 /** The properties that configure the TLS connections to a token endpoint or a schema registry. */
 export interface HttpsSettings {
@@ -12,7 +12,7 @@ export interface HttpsSettings {
 
 /** Imports the keystore readers lazily, because only TLS needs them. @throws ConfigException */
 export async function httpsTls({ properties, prefix, place }: HttpsSettings): Promise<TlsClient> {
-  const { clientTls } = await import('./client-tls.ts')
+  const { clientTls } = await import('./tls/client-tls.ts')
   if (place === undefined) return clientTls(properties, prefix)
   try {
     const tls = clientTls(properties, prefix)
