@@ -23,7 +23,7 @@ const SHORT_LIVED = [
 const SOAK_TIMEOUT_SECONDS = 3600
 const PROGRESS_MS = 60_000
 /** The total weight of concurrent processes. Most tests also wait, so it exceeds the number of cores. */
-const CAPACITY = Math.min(availableParallelism() + 2, 8)
+const CAPACITY = Math.min(3 * availableParallelism(), 8)
 const USAGE = `Usage: npm test -- [OPTION]... [FILE | FOLDER | PATH FRAGMENT]...
 
 Without arguments, run the quick tier. With paths, run their files of the selected tiers (default: all tiers).
