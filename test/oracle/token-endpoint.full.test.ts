@@ -78,7 +78,8 @@ t.test(
 )
 
 t.test('librdkafka retries, and trusts https.ca.location', async (t) => {
-  const endpoint = await flakyEndpoint(t, { body: { access_token: signedToken() } })
+  const headers = { 'content-type': 'application/json' }
+  const endpoint = await flakyEndpoint(t, { headers, body: { access_token: signedToken() } })
   const lines = [
     `bootstrap.servers=${bootstrapServers}`,
     'security.protocol=sasl_plaintext',
@@ -91,6 +92,7 @@ t.test('librdkafka retries, and trusts https.ca.location', async (t) => {
     `https.ca.location=${CA}`,
   ]
   const config = file('librdkafka.properties', lines.join('\n'))
-  t.has(await run(process.env.SAMSA_TEST_PYTHON!, ['-c', LIBRDKAFKA, config]), { code: 0 })
+  const { code, stderr } = await run(process.env.SAMSA_TEST_PYTHON!, ['-c', LIBRDKAFKA, config])
+  t.equal(code, 0, stderr)
   await compare(t, endpoint, config)
 })
