@@ -134,7 +134,7 @@ function parseModule(file: string, text: string): Module {
   const imports = new Map<string, string>()
   for (const item of splitItems(text)) {
     const [, list, path] =
-      /^(?:import|export) (?:type )?\{(.*)\} from '(\..*)\.js'/.exec(item.code) ?? []
+      /^(?:import|export) (?:type )?\{(.*)\} from '(\..*)\.ts'/.exec(item.code) ?? []
     for (const name of list?.match(/\w+/g) ?? []) {
       if (name !== 'type') imports.set(name, posix.join(posix.dirname(file), path!))
     }

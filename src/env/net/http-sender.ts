@@ -4,7 +4,7 @@ import { NetworkError } from './network.ts'
 import { type TlsClient, verificationOptions } from './tls-client.ts'
 
 const CONNECT_TIMEOUT_MS = 10_000
-const MAX_UNZIPPED_BYTES = 256 * 1024 * 1024
+const UNZIP_LIMITS = { maxOutputLength: 256 * 1024 * 1024, chunkSize: 16 * 1024 }
 
 export interface OutgoingRequest {
   readonly method: string
@@ -52,9 +52,7 @@ export function httpSender(loadTls?: () => Promise<TlsClient>): HttpSender {
     const received = Buffer.concat(await Array.fromAsync<Buffer>(response))
     // Some proxies compress although the request has no Accept-Encoding.
     const isZipped = response.headers['content-encoding'] === 'gzip' && received.length > 0
-    const bytes = isZipped
-      ? gunzipSync(received, { maxOutputLength: MAX_UNZIPPED_BYTES })
-      : received
+    const bytes = isZipped ? gunzipSync(received, UNZIP_LIMITS) : received
     return {
       status: response.statusCode!,
       statusText: response.statusMessage ?? '',

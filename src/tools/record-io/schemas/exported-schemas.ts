@@ -155,7 +155,7 @@ async function withId(registry: SchemaLookup, id: number, subject: string): Prom
     registry.lookUp(subject, contentOf(schema), { deleted: true }),
   )
   if (inOwnSubject?.id === id) return { ...schema, subject, version: inOwnSubject.version }
-  const [holder] = (await holdersOf(registry, { context: DEFAULT_CONTEXT, id })) ?? []
+  const holder = (await holdersOf(registry, { context: DEFAULT_CONTEXT, id }))?.at(0)
   return { ...schema, subject: placeholderSubject(id), version: 1, ...holder }
 }
 
@@ -182,7 +182,7 @@ async function withGuid(
   const [first] = await registry.idsOfGuid(guid)
   if (first === undefined) return undefined
   const holders = (await holdersOf(registry, first)) ?? []
-  const holder = holders.find((each) => each.subject === subject) ?? holders[0]
+  const holder = holders.find((each) => each.subject === subject) ?? holders.at(0)
   return { ...schema, id: first.id, subject: placeholderSubject(first.id), version: 1, ...holder }
 }
 
