@@ -182,7 +182,7 @@ export class EmbeddedCluster extends EmbeddedKafka implements RunningCluster {
     this.parts.heal()
   }
 
-  protected async endOutages(nodes: readonly BrokerNode[]): Promise<void> {
+  protected async endOutages(nodes: readonly BrokerNode[], isLastTest: boolean): Promise<void> {
     const { parts } = this
     parts.heal()
     for (const node of parts.nodes) parts.resume(node)
@@ -198,9 +198,8 @@ export class EmbeddedCluster extends EmbeddedKafka implements RunningCluster {
     } catch (error) {
       // The test may have caused this deliberately, with a replication throttle for example.
       if (!(error instanceof WaitTimeoutError)) throw error
-      parts.instruments.checks.warn(
-        'Some brokers are still fenced or out of sync after the faults ended',
-      )
+      const warning = 'Some brokers are still fenced or out of sync after the faults ended'
+      if (!isLastTest) parts.instruments.checks.warn(warning)
     }
     await parts.view.waitForMetadata()
   }

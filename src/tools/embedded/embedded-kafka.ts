@@ -45,7 +45,6 @@ import { ProcessingWaits } from './api/processing-waits.ts'
 import type {
   ResetOptions,
   RunningBrokers,
-  TestOptions,
   TestScope,
   TopicOptions,
   TopicSchemas,
@@ -55,7 +54,7 @@ import type { TestGroup, TestShareGroup } from './api/test-groups.ts'
 import { TestGroups } from './api/test-groups.ts'
 import { TestJournal } from './api/test-journal.ts'
 import { TestReporter } from './api/test-reporter.ts'
-import { RESET_MODES, TestScopes } from './api/test-scopes.ts'
+import { type InternalTestOptions, RESET_MODES, TestScopes } from './api/test-scopes.ts'
 import { TestTopic } from './api/test-topic.ts'
 import { TestWarnings, type Warnings } from './api/test-warnings.ts'
 import { IncompleteResultError } from './checks/incomplete-result-error.ts'
@@ -193,7 +192,7 @@ export abstract class EmbeddedKafka implements RunningBrokers {
       nodes: parts.nodes,
       running: () => parts.running,
       reset: (options) => this.#reset(options),
-      recover: (nodes) => this.#recover(nodes),
+      recover: (nodes, isLastTest) => this.#recover(nodes, isLastTest),
     })
     this.waiting = this.#createWaiter(parts)
     parts.instruments.onAttach = () => this.reporter.reads.assumeRead(this.topics())
@@ -236,6 +235,7 @@ export abstract class EmbeddedKafka implements RunningBrokers {
       checks,
       clock: clocks.clocks.pacing,
       journal,
+      waits: parts.instruments.waits,
       topic: (name) => this.topic(name),
       group: (groupId) => this.#groups.polled.group(groupId),
       partitionCount: (topic) => this.metadata.topicsByName.get(topic)?.partitions.size,
@@ -455,8 +455,10 @@ export abstract class EmbeddedKafka implements RunningBrokers {
     await this.#resetAndWarn(options)
   }
 
-  async beginTest(options: TestOptions = {}): Promise<TestScope> {
-    objectAt('The argument of beginTest', options, ['reset', 'name', 'failOnWarnings'])
+  async beginTest(options: InternalTestOptions = {}): Promise<TestScope> {
+    const at = 'The argument of beginTest'
+    const { deadline, lastTest, ...documented } = objectAt(at, options)
+    objectAt(at, documented, ['reset', 'name', 'failOnWarnings'])
     checkFailOnWarnings(options)
     const { reset = 'all', name } = options
     if (name !== undefined && typeof name !== 'string') throw new TypeError('name must be a string')
@@ -538,13 +540,13 @@ export abstract class EmbeddedKafka implements RunningBrokers {
   }
 
   /** Must be called after the faults have stopped, so that a disk fault does not fail a restart. */
-  async #recover(nodes: readonly BrokerNode[]): Promise<void> {
+  async #recover(nodes: readonly BrokerNode[], isLastTest = false): Promise<void> {
     if (this.#parts.failure !== undefined) await this.restart()
-    await this.afterRestart(() => this.endOutages(nodes))
+    await this.afterRestart(() => this.endOutages(nodes, isLastTest))
   }
 
   /** Heals the network, starts those of the given nodes that are stopped, and waits until they are usable. */
-  protected abstract endOutages(nodes: readonly BrokerNode[]): Promise<void>
+  protected abstract endOutages(nodes: readonly BrokerNode[], isLastTest: boolean): Promise<void>
 
   /** Describes each stopped, paused or isolated node and each degraded link. */
   protected abstract describeOutages(): readonly string[]

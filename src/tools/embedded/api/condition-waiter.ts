@@ -17,6 +17,7 @@ import { isHttpSelector } from '../../diagnostics/http-selector.ts'
 import { entryMatcher } from '../../diagnostics/journal.ts'
 import type { Journal, JournalEntry } from '../../diagnostics/journal-entry.ts'
 import { WaitTimeoutError } from '../checks/errors.ts'
+import type { PendingWaits } from '../checks/pending-waits.ts'
 import { describeRequests, listLast, nearestOf } from '../checks/summaries.ts'
 import {
   type OptionRules,
@@ -48,6 +49,13 @@ export interface CheckResult<T> {
   readonly summary: string
 }
 
+/**
+ * Checks a condition once.
+ * @param isLast whether the timeout has passed
+ * @param mustEnd returns true when a check that takes time must give up
+ */
+export type Check<T> = (isLast: boolean, mustEnd: () => boolean) => Promise<CheckResult<T>>
+
 export const pending = (summary: string, saw?: unknown): CheckResult<never> => ({
   found: undefined,
   saw,
@@ -73,6 +81,7 @@ export interface ConditionWaiterOptions {
   /** The pacing clock. */
   readonly clock: Clock
   readonly journal: Journal
+  readonly waits: PendingWaits
   /** Called when a wait returns a Produce request, and so shows its records to the test. */
   readonly onProduceFound: (entry: JournalEntry) => void
   readonly topic: (name: string) => TestTopic
@@ -99,7 +108,6 @@ export interface ConditionWaiterOptions {
 export class ConditionWaiter {
   readonly #clock: Clock
   readonly #options: ConditionWaiterOptions
-  readonly #aborts = new Set<() => void>()
   #isClosed = false
 
   constructor(options: ConditionWaiterOptions) {
@@ -110,7 +118,7 @@ export class ConditionWaiter {
   /** Rejects all pending waits. */
   close(): void {
     this.#isClosed = true
-    for (const abort of [...this.#aborts]) abort()
+    this.#options.waits.close()
   }
 
   /** Checks a wait's options: the common ones, and those in `rules`. */
@@ -348,38 +356,67 @@ export class ConditionWaiter {
   async until<T>(
     what: string,
     { timeoutMs = DEFAULT_WAIT_MS, signal }: WaitOptions,
-    check: (isLast: boolean) => Promise<CheckResult<T>>,
+    check: Check<T>,
   ): Promise<T> {
     if (!(timeoutMs >= 0)) {
       throw new TypeError(`timeoutMs must be a non-negative number, got ${String(timeoutMs)}`)
     }
-    const deadlineMs = this.#clock.monotonicMs() + timeoutMs
-    const traffic = new RequestSignal(this.#clock, this.#options.journal)
+    const { waits, journal } = this.#options
+    const limit = waits.limit(timeoutMs)
+    const startMs = this.#clock.monotonicMs()
+    const elapsedMs = (): number => this.#clock.monotonicMs() - startMs
+    const mustEnd = (): boolean => elapsedMs() >= limit.testMs
+    const traffic = new RequestSignal(this.#clock, journal)
     const abort = (): void => traffic.wake()
-    this.#aborts.add(abort)
+    let lastSummary = 'no result yet'
+    const explain = () => this.#explain(what, Math.round(elapsedMs()), check, lastSummary)
+    const remove = waits.add({ explain, abort })
     signal?.addEventListener('abort', abort)
     try {
       for (;;) {
         signal?.throwIfAborted()
         if (this.#isClosed) throw new Error(`The broker was closed while waiting for ${what}`)
-        const leftMs = deadlineMs - this.#clock.monotonicMs()
-        const { found, saw, summary } = await check(leftMs <= 0).catch(pendingWithoutLeader)
+        const leftMs = limit.timeoutMs - elapsedMs()
+        const { found, saw, summary } = await check(leftMs <= 0, mustEnd).catch(
+          pendingWithoutLeader,
+        )
         if (found !== undefined) {
           this.#options.onSatisfied?.()
           return found
         }
         if (leftMs <= 0) {
-          // A documented example asserts this text, so users' tests may too.
-          const message = `waited ${timeoutMs} ms for ${what}, and saw instead: ${summary}`
-          throw new WaitTimeoutError([message, ...this.#options.timeoutNotes()].join('\n'), saw)
+          const message = this.#timeoutMessage(what, limit.timeoutMs, summary)
+          throw new WaitTimeoutError([message, ...limit.notes].join('\n'), saw)
         }
+        lastSummary = summary
         await traffic.next(Math.min(POLL_MS, leftMs))
       }
     } finally {
-      this.#aborts.delete(abort)
+      remove()
       signal?.removeEventListener('abort', abort)
       traffic.end()
     }
+  }
+
+  /** Returns the message with which a pending wait would fail if it timed out now. */
+  async #explain<T>(
+    what: string,
+    waitedMs: number,
+    check: Check<T>,
+    lastSummary: string,
+  ): Promise<string> {
+    try {
+      const { found, summary } = await check(true, () => true)
+      return this.#timeoutMessage(what, waitedMs, found === undefined ? summary : lastSummary)
+    } catch (error) {
+      return this.#timeoutMessage(what, waitedMs, (error as Error).message)
+    }
+  }
+
+  #timeoutMessage(what: string, waitedMs: number, summary: string): string {
+    // A documented example asserts this text, so users' tests may too.
+    const message = `waited ${waitedMs} ms for ${what}, and saw instead: ${summary}`
+    return [message, ...this.#options.timeoutNotes()].join('\n')
   }
 }
 

@@ -12,6 +12,7 @@ import { listLast } from '../checks/summaries.ts'
 import type { UsageChecks } from '../checks/usage-checks.ts'
 import type { RemovedMembers } from '../nodes/removed-members.ts'
 import {
+  type Check,
   type CheckResult,
   type ConditionWaiter,
   pending,
@@ -173,18 +174,20 @@ export class ProcessingWaits {
     if (!Number.isInteger(settleMs) || settleMs < 0 || settleMs > MAX_SETTLE_MS) {
       throw new TypeError(`settleMs must be an integer from 0 to ${MAX_SETTLE_MS}, got ${settleMs}`)
     }
-    const found = await waiter.until('the application to be idle', options, async (isLast) => {
+    const check: Check<Findings> = async (isLast, mustEnd) => {
       const probe = { ...options, ends: records.ends(), isLast }
       let result = await this.#checkIdle(probe)
       // Short steps keep a stall of the event loop from using up the time.
       const stepMs = Math.min(Math.ceil(settleMs / MIN_SETTLE_STEPS), MAX_SETTLE_STEP_MS)
       for (let ms = 0; ms < settleMs && result.found !== undefined; ms += stepMs) {
+        if (mustEnd()) return pending(`it has been idle for less than settleMs (${settleMs} ms)`)
         await pause(clock, stepMs)
         options.signal?.throwIfAborted()
         result = await this.#checkIdle(probe)
       }
       return result
-    })
+    }
+    const found = await waiter.until('the application to be idle', options, check)
     records.idleAt = records.ends()
     return this.#issue(found)
   }

@@ -235,8 +235,8 @@ export interface RunningBrokers {
    */
   beginTest(options?: TestOptions): Promise<TestScope>
   /**
-   * Explains a failed test in a few lines of text: the error responses since the last {@link reset}, each
-   * group's state and lag, open transactions, topics that were never read, and faults that never fired.
+   * Explains a failed test in a few lines of text: pending waits, the error responses since the last {@link reset},
+   * each group's state and lag, open transactions, topics that were never read, and faults that never fired.
    */
   report(): Promise<string>
   /**

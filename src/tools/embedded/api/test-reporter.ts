@@ -60,6 +60,7 @@ export class TestReporter {
     this.stalls?.clear()
     this.overlap = undefined
     this.warnings.beginTest()
+    this.instruments.waits.beginTest()
     if (wasReset) this.reads.clear()
     if (wasReset) this.readByCommands.clear()
   }
@@ -82,6 +83,7 @@ export class TestReporter {
       // The previous test's work explains late output better than settleMs does.
       lateTopics: () => (this.warnings.hasInheritedWork ? [] : this.lateTopics()),
       testWarnings: () => this.warnings.describe(),
+      pendingWaits: () => this.instruments.waits.describe(),
       overlap: this.overlap,
       longestStallMs: this.stalls?.longestMs ?? 0,
       predatesTest: (memberId) =>

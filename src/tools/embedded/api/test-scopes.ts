@@ -27,6 +27,14 @@ export class OverlappingTestsError extends Error {
   }
 }
 
+/** The options of `beginTest`, including those for samsa's own test fixtures. Not part of the public API. */
+export interface InternalTestOptions extends TestOptions {
+  /** Returns the time in ms that remains for the test. A wait calls it when it starts, and ends within that time. */
+  readonly deadline?: () => number | undefined
+  /** Whether the broker ends with this test, so that warnings about a following test do not apply. */
+  readonly lastTest?: boolean
+}
+
 export interface TestScopesOptions {
   readonly instruments: Instruments
   readonly content: BrokerContent
@@ -37,7 +45,7 @@ export interface TestScopesOptions {
   readonly nodes: readonly BrokerNode[]
   readonly running: () => LocalBrokers
   /** Heals the network, and ensures that the given nodes are running. */
-  readonly recover: (nodes: readonly BrokerNode[]) => Promise<void>
+  readonly recover: (nodes: readonly BrokerNode[], isLastTest: boolean) => Promise<void>
 }
 
 /** The state at the start of a test. */
@@ -45,6 +53,8 @@ interface Scope {
   readonly id: number
   readonly name: string | undefined
   readonly failOnWarnings: boolean | undefined
+  readonly deadline: InternalTestOptions['deadline']
+  readonly lastTest: boolean
   readonly ends: PartitionEnds
   readonly groupIds: ReadonlySet<string>
   /** The data of earlier open scopes that its reset deleted, by their id. */
@@ -82,8 +92,10 @@ export class TestScopes {
    * Resets the broker and starts a test.
    * @throws OverlappingTestsError, TestWarningsError
    */
-  async begin(test: TestOptions): Promise<{ readonly id: number; readonly warnings: Warnings }> {
-    const { reset: mode = 'all', name, failOnWarnings } = test
+  async begin(
+    test: InternalTestOptions,
+  ): Promise<{ readonly id: number; readonly warnings: Warnings }> {
+    const { reset: mode = 'all', name, failOnWarnings, deadline, lastTest = false } = test
     const { instruments, content, reporter, nodes, running } = this.options
     const reset = mode === 'none' ? undefined : { keepTopics: mode === 'keep-topics' }
     const { deleted, warnings } = reset === undefined ? NO_RESET : await this.#reset(reset, name)
@@ -108,6 +120,8 @@ export class TestScopes {
       id: this.#lastId,
       name,
       failOnWarnings,
+      deadline,
+      lastTest,
       ends,
       groupIds: new Set(this.#groupIds()),
       deleted,
@@ -120,7 +134,14 @@ export class TestScopes {
       addresses: nodes.map(({ address }) => address.fixed),
       quotas: runningNodes.length > 0 ? captureQuotas(running()) : undefined,
     })
+    this.#applyDeadline()
     return { id: this.#lastId, warnings }
+  }
+
+  /** A nested scope without a deadline has that of its outer scope. */
+  #applyDeadline(): void {
+    const scope = [...this.#scopes.values()].findLast(({ deadline }) => deadline !== undefined)
+    this.options.instruments.waits.deadline = scope?.deadline
   }
 
   async #reset(reset: ResetOptions, name: string | undefined): Promise<ResetOutcome> {
@@ -179,7 +200,7 @@ export class TestScopes {
     const scope = this.#scopes.get(id)
     if (scope === undefined) return []
     const { instruments, warnings } = this.options
-    const found = await warnings.beforeEnd(scope.name)
+    const found = await warnings.beforeEnd(scope.name, true)
     const idle = instruments.faults.describeIdle(scope.lastFaultId)
     // The error reports them, so closing must not log them again.
     instruments.faults.forgetUnfired()
@@ -197,6 +218,7 @@ export class TestScopes {
     const scope = this.#scopes.get(id)
     if (scope === undefined) return undefined
     this.#scopes.delete(id)
+    this.#applyDeadline()
     const { instruments, content, nodes, running, recover, warnings } = this.options
     if (instruments.onTestEnd) await instruments.onTestEnd()
     const findConcurrent = (): readonly Scope[] =>
@@ -204,7 +226,8 @@ export class TestScopes {
         (other) => other.id > id || areConcurrent(other.name, scope.name),
       )
     // The records can be those of a concurrent test, which can also begin during the check.
-    const found = findConcurrent().length === 0 ? await warnings.beforeEnd(scope.name) : []
+    const found =
+      findConcurrent().length === 0 ? await warnings.beforeEnd(scope.name, scope.lastTest) : []
     const concurrent = findConcurrent()
     const idle = concurrent.length === 0 ? instruments.faults.describeIdle(scope.lastFaultId) : []
     const remaining = [...this.#scopes.values()].at(-1)
@@ -216,7 +239,7 @@ export class TestScopes {
     await instruments.clocks.rewindTo(scope.timeMs)
     await instruments.faults.discardAfter(scope.lastFaultId)
     for (const [i, { address }] of nodes.entries()) address.fixed = scope.addresses[i]
-    await recover(scope.runningNodes)
+    await recover(scope.runningNodes, scope.lastTest)
     if (scope.quotas !== undefined) await restoreQuotas(running(), scope.quotas)
     const culprit = concurrent.find(({ deleted }) => deleted.has(id))
     if (culprit === undefined && idle.length > 0) throw new TestWarningsError([...idle, ...found])

@@ -168,10 +168,12 @@ export class TestWarnings {
     return this.#retain(sentences)
   }
 
-  async beforeEnd(name = 'The test'): Promise<Warnings> {
+  /** @param isLastTest whether the broker ends with the test, so that unfinished work can reach no other */
+  async beforeEnd(name: string | undefined, isLastTest: boolean): Promise<Warnings> {
     if (this.#isChecked) return []
     const unread = await this.#unnoticedInput()
-    return this.#retain([...unread, ...(await this.#checkWork(`${name} ended`))])
+    const work = isLastTest ? [] : await this.#checkWork(`${name ?? 'The test'} ended`)
+    return this.#retain([...unread, ...work])
   }
 
   async beforeReset(): Promise<Warnings> {

@@ -2,6 +2,7 @@ import { type Random, seededRandom } from '../../../env/random.ts'
 import type { Clock } from '../../../env/time/clock.ts'
 import type { Peer } from '../../../network/handler.ts'
 import { WaitTimeoutError } from '../checks/errors.ts'
+import type { PendingWaits } from '../checks/pending-waits.ts'
 import { DEFAULT_WAIT_MS } from '../checks/wait-timeout.ts'
 import { checkFaultSpec } from './check-spec.ts'
 import type { FaultSpec, FaultTriggers } from './fault-spec.ts'
@@ -17,6 +18,7 @@ export interface ActiveFaultOptions {
   readonly spec: FaultSpec
   /** The pacing clock. */
   readonly clock: Clock
+  readonly waits: PendingWaits
   /** Called when the fault can no longer fire. {@link ActiveFault.stop} may still have effects to undo. */
   readonly onSpent: (fault: ActiveFault) => void
   /** Undoes the fault's effects. */
@@ -126,21 +128,30 @@ export class ActiveFault implements Fault {
 
   waitForHits(n = 1, { timeoutMs = DEFAULT_WAIT_MS } = {}): Promise<void> {
     if (this.hits >= n) return Promise.resolve()
+    const { clock, waits, recentRequests } = this.options
+    const limit = waits.limit(timeoutMs)
+    const startMs = clock.monotonicMs()
+    const name = (): string => `${this.id} (${describeFault(this.#spec)})`
+    const explain = (ms: number): string =>
+      `Fault ${name()} fired ${this.hits} of ${n} times in ${ms} ms (matching requests: ${this.calls}); recent requests: ${recentRequests()}`
     return new Promise((resolve, reject) => {
-      const end = (settle: () => void): void => {
+      const end = (error?: Error): void => {
         timer.cancel()
+        remove()
         this.#hitListeners.delete(listener)
-        settle()
+        if (error === undefined) resolve()
+        else reject(error)
       }
       const listener = (): void => {
-        if (this.hits >= n) end(resolve)
+        if (this.hits >= n) end()
       }
-      const timer = this.options.clock.after(timeoutMs, () => {
-        const what = `Fault ${this.id} (${describeFault(this.#spec)})`
-        const far = `${this.hits} of ${n} times in ${timeoutMs} ms (matching requests: ${this.calls})`
-        const requests = this.options.recentRequests()
-        const message = `${what} fired ${far}; recent requests: ${requests}`
-        end(() => reject(new WaitTimeoutError(message, requests)))
+      const timer = clock.after(limit.timeoutMs, () => {
+        const message = [explain(limit.timeoutMs), ...limit.notes].join('\n')
+        end(new WaitTimeoutError(message, recentRequests()))
+      })
+      const remove = waits.add({
+        explain: () => explain(Math.round(clock.monotonicMs() - startMs)),
+        abort: () => end(new Error(`The broker was closed while waiting for fault ${name()}`)),
       })
       this.#hitListeners.add(listener)
     })

@@ -9,6 +9,7 @@ import { ErrorCode, type ErrorName, KafkaError } from '../../../protocol/errors.
 import type { NameSelector } from '../../../protocol/name-matcher.ts'
 import { isPromise } from '../../../util/is-promise.ts'
 import { isBrokerClientId } from '../../capture/inter-broker.ts'
+import type { PendingWaits } from '../checks/pending-waits.ts'
 import type { UsageChecks } from '../checks/usage-checks.ts'
 import { ActiveFault, describeFault } from './active-fault.ts'
 import { checkFaultSpec, kindRules } from './check-spec.ts'
@@ -65,6 +66,7 @@ export interface FaultRegistryOptions {
   readonly logger: Logger
   /** The pacing clock. */
   readonly clock: Clock
+  readonly waits: PendingWaits
   /** Called when a fault fires on a request. */
   readonly onFire: (request: RequestContext | HttpRequest, fault: Fault) => void
   /** Describes recent requests, for error messages. */
@@ -388,12 +390,13 @@ export class FaultRegistry implements Faults, RequestInterceptor {
   }
 
   #make(spec: FaultSpec): ActiveFault {
-    const { brokers, clock, recentRequests } = this.#options
+    const { brokers, clock, waits, recentRequests } = this.#options
     const effect = effectOf(spec, brokers, () => this.#openPorts())
     const fault = new ActiveFault({
       id: ++this.#lastId,
       spec,
       clock,
+      waits,
       recentRequests,
       onSpent: (spent) => this.#forgetRequests(spent),
       onStop: async () => {

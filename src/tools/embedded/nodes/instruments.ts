@@ -12,6 +12,7 @@ import { DeliveryEvidence } from '../../diagnostics/watch/delivery-evidence.ts'
 import { DeliveryWatch } from '../../diagnostics/watch/delivery-watch.ts'
 import { FetchWatch } from '../../diagnostics/watch/fetch-watch.ts'
 import { LazyRegistry } from '../../schema-registry/lazy-registry.ts'
+import { PendingWaits } from '../checks/pending-waits.ts'
 import { describeRequests } from '../checks/summaries.ts'
 import { UsageChecks } from '../checks/usage-checks.ts'
 import { FaultRegistry } from '../faults/fault-registry.ts'
@@ -35,6 +36,7 @@ export class Instruments implements NodeInstruments {
   readonly logger: Logger
   readonly journal: RequestJournal
   readonly checks: UsageChecks
+  readonly waits = new PendingWaits()
   readonly faults: FaultRegistry
   readonly serverFaults: ServerFaults
   /** Records wire traffic while a viewer is attached, or permanently after its `begin`. */
@@ -97,6 +99,7 @@ export class Instruments implements NodeInstruments {
     this.checks = new UsageChecks(() => instrumented.running, this.logger)
     this.faults = new FaultRegistry({
       checks: this.checks,
+      waits: this.waits,
       brokers: this.serverFaults,
       groups: new GroupFaults(() => instrumented.usable, this.gate),
       logger: this.logger,

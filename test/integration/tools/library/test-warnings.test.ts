@@ -109,6 +109,21 @@ for (const event of ['ended', 'was reset']) {
   })
 }
 
+t.test('a running handler causes no warning if the broker ends with its test', async (t) => {
+  const { broker, consume, send, warnings } = await start(t)
+  const [started, finished] = [latch(), latch()]
+  await consume('billing', 'orders', {
+    eachMessage: () => started.open().then(() => finished.opened),
+  })
+  const options = { ...KEEP, lastTest: true }
+  const scope = await broker.beginTest(options)
+  await send('orders')
+  await started.opened
+  await scope.end()
+  await finished.open()
+  t.strictSame(warnings, [])
+})
+
 t.test('healthy tests cause no warnings', async (t) => {
   const { broker, consume, send, warnings } = await start(t)
   const check = async (name: string, body: () => Promise<unknown>): Promise<void> => {

@@ -34,6 +34,8 @@ import { subjectText } from './problems.ts'
 /** Maximum number of lines per section, and of characters per line. */
 const MAX_LINES = 10
 const MAX_LINE_LENGTH = 600
+/** A wait lists up to ten observed items in one line. */
+const MAX_WAIT_LENGTH = 3000
 /** A paused or isolated broker never responds, and must not delay the test run for long. */
 const SECTION_TIMEOUT_MS = 10_000
 /** Shorter stalls of the event loop also occur on a busy machine. */
@@ -62,6 +64,8 @@ export interface ReportSource {
   readonly lateTopics: () => readonly string[]
   /** Describes unread input, and work that outlasted its test. */
   readonly testWarnings: () => Promise<readonly string[]>
+  /** Returns the lines of the timeout message of each wait in progress. */
+  readonly pendingWaits: () => Promise<readonly string[]>
   /** A description of a test that ran at the same time. */
   readonly overlap: string | undefined
   /** The longest time for which the event loop was blocked. */
@@ -91,10 +95,17 @@ interface SectionSource extends ReportSource {
 interface SectionDefinition extends Omit<ReportSection, 'lines'> {
   /** Returns one line for each item, the most relevant first. */
   readonly linesOf: (source: SectionSource) => readonly string[] | Promise<readonly string[]>
+  readonly maxLineLength?: number
 }
 
 /** The sections in their printed order. The kits print whatever is listed here. */
 const SECTIONS: readonly SectionDefinition[] = [
+  {
+    id: 'pendingWaits',
+    title: 'Pending waits',
+    linesOf: (each) => each.pendingWaits(),
+    maxLineLength: MAX_WAIT_LENGTH,
+  },
   { id: 'errors', title: 'Error responses, latest first', linesOf: errorResponses },
   { id: 'groups', title: 'Groups', linesOf: groups },
   { id: 'transactions', title: 'Open transactions', linesOf: openTransactions },
@@ -147,7 +158,7 @@ export async function testReport(source: ReportSource): Promise<TestReport> {
 }
 
 async function buildSection(
-  { id, title, linesOf }: SectionDefinition,
+  { id, title, linesOf, maxLineLength }: SectionDefinition,
   source: SectionSource,
 ): Promise<ReportSection> {
   try {
@@ -155,15 +166,16 @@ async function buildSection(
       throw new Error(`The brokers did not respond within ${SECTION_TIMEOUT_MS} ms`)
     })
     const more = all.length > MAX_LINES ? [`and ${all.length - MAX_LINES} more`] : []
-    return { id, title, lines: [...all.slice(0, MAX_LINES).map(printable), ...more] }
+    const lines = all.slice(0, MAX_LINES).map((line) => printable(line, maxLineLength))
+    return { id, title, lines: [...lines, ...more] }
   } catch (error) {
     return { id, title, lines: [printable(`Unavailable: ${(error as Error).message}`)] }
   }
 }
 
 /** Clients choose their ids, which may contain line breaks or terminal escape sequences. */
-function printable(line: string): string {
-  const short = line.length > MAX_LINE_LENGTH ? `${line.slice(0, MAX_LINE_LENGTH)}…` : line
+function printable(line: string, maxLength = MAX_LINE_LENGTH): string {
+  const short = line.length > maxLength ? `${line.slice(0, maxLength)}…` : line
   return short.replace(/\p{Cc}/gu, (c) => `\\x${c.charCodeAt(0).toString(16).padStart(2, '0')}`)
 }
 

@@ -22,6 +22,7 @@ import {
 } from '../../../../../src/protocol/codec/index.ts'
 import { ErrorCode, type ErrorName, errorName } from '../../../../../src/protocol/errors.ts'
 import { errorsIn } from '../../../../../src/tools/cluster-client/response-errors.ts'
+import { PendingWaits } from '../../../../../src/tools/embedded/checks/pending-waits.ts'
 import {
   type Entity,
   EntityReader,
@@ -59,6 +60,7 @@ const { handlers } = parts.running.server
 const nameOf = (topicId: string) => (topicId === ZERO_UUID ? undefined : `topic ${topicId}`)
 const unexpected = () => Promise.reject(new Error('unexpected call'))
 const faults = new FaultRegistry({
+  waits: new PendingWaits(),
   brokers: {
     topicNames: nameOf,
     fetchingGroups: () => [],
