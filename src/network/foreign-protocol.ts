@@ -15,7 +15,7 @@ const HTTP: ReadonlySet<string> = new Set([
 ])
 /** The first two bytes of a TLS handshake record. */
 const TLS_HANDSHAKE = 0x1603
-const CONTROL_API = 'the control API on the port set by --control-port'
+const CONTROL_API = "the control API on the console's port"
 
 /** Returns the code for refusing the bytes that should be a request size, if they start a TLS handshake. */
 export const foreignProtocolCode = (start: Buffer): RefusalCode | undefined =>

@@ -106,7 +106,7 @@ export const ABANDONED_HANDSHAKE = 'SSL handshake failed: the client disconnecte
 const REASONS: Readonly<Record<string, string>> = {
   ERR_SSL_HTTP_REQUEST:
     'the client sent an HTTP request to a Kafka TLS listener: the control API is on ' +
-    'the port set by --control-port',
+    "the console's port",
   ERR_SSL_WRONG_VERSION_NUMBER:
     'the client sent plaintext to a TLS listener: enable TLS in the client ' +
     '(security.protocol=SSL or SASL_SSL, or ssl: true)',

@@ -35,6 +35,8 @@ export const DIGESTS_FILE = '.samsa-generated'
 export const BROKER_RECORD_FILE = '.samsa-broker'
 /** Names the project file that manages the data. */
 export const PROJECT_MARKER_FILE = '.samsa-project'
+/** Lists the free ports that earlier starts have selected. */
+export const PORTS_FILE = '.samsa-ports'
 /** Records the effects of startup seeds. */
 export const SEED_RECORD_FILE = 'samsa-seeded-subjects'
 

@@ -69,7 +69,7 @@ export const samsaConfigs = {
   }),
   'samsa.producer.id.random.enable': bool(false, 'LOW', {
     description:
-      'Whether the producer ids of a new cluster start at a random number. Enabled at a fixed port, except with a properties file and in the image.',
+      'Whether the producer ids of a new cluster start at a random number. Enabled at a fixed or remembered port, except with a properties file and in the image.',
   }),
   'samsa.topic.rules': string(null, 'LOW', {
     description:

@@ -24,7 +24,7 @@ const SUMMARIES: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     exec: 'Run a test command with a broker of its own',
     'init, up, down': 'Write a samsa.config.yaml, and run or stop its broker',
     'status, logs, stop': 'List, inspect and stop background brokers',
-    console: 'Open the web console',
+    'console, env': "Open the web console, or print the broker's variables",
     format: 'Format data directories for a multi-node cluster',
   },
   'Work with any Kafka cluster:': {
@@ -224,7 +224,7 @@ function topLevelHelp(): readonly string[] {
     'A Kafka-compatible broker. Without a command, starts one on localhost:9092.',
     ...formatLists(root, help).split('\n'),
     '',
-    'Control a test broker (started with --control-port):',
+    'Control a local samsa broker:',
     ...help
       .boxWrap(CONTROL_COMMANDS.join(', '), 76)
       .split('\n')

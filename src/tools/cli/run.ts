@@ -4,7 +4,6 @@ import { systemRandom } from '../../env/random.ts'
 import { systemClock } from '../../env/time/clock.ts'
 import { KafkaError } from '../../protocol/errors.ts'
 import { parseInteger } from '../../util/input-values.ts'
-import { localControlOptions, projectControlOptions } from './commands/local/console.ts'
 import type { CommandHost, Reports } from './context/command.ts'
 import { type ClientProperties, isolationWarning } from './context/command-config.ts'
 import { LazyConnections } from './context/connections.ts'
@@ -14,6 +13,7 @@ import type { Environment } from './parsing/environment.ts'
 import { parseUsage, UsageError } from './parsing/usage.ts'
 import { type ClientInvocation, parseCommandLine } from './program.ts'
 import { reportError } from './report-error.ts'
+import { canConfirm, confirm } from './terminal/confirm.ts'
 import { isClosedPipe } from './terminal/output-error.ts'
 import {
   errorLine,
@@ -31,6 +31,7 @@ export const processHost = (): CommandHost => ({
   network: systemNetwork,
   random: systemRandom,
   isTerminal: isStdoutTerminal(),
+  confirm: canConfirm() ? confirm : undefined,
   print,
   write: writeStdout,
   printStderr,
@@ -101,6 +102,7 @@ export async function runCommand(
   const captured = {
     environment,
     isTerminal: false,
+    confirm: undefined,
     print: print ?? ignore,
     write,
     notify: ignore,
@@ -119,15 +121,13 @@ async function runClientCommand(
   host: CommandHost & Reports,
 ): Promise<readonly string[]> {
   const { environment, clock, network, random } = host
-  let local: Readonly<Record<string, string | undefined>> = {}
-  const option = (name: string) => local[name] ?? parsed.value(name)
   const guard = new TargetGuard(host.notify, form.effect?.(parsed) ?? 'reads')
   const checkConfig = (properties: ClientProperties): void => {
     const warning = isolationWarning(properties, form, parsed)
     if (warning !== undefined) host.notify(`warning: ${warning}`)
   }
   const brokers = new LazyConnections(
-    option,
+    parsed.value,
     environment,
     { clock, network, random, isGroupMember: form.words === 'consume' && parsed.isGiven('group') },
     guard,
@@ -140,8 +140,6 @@ async function runClientCommand(
   try {
     const recordTimeMs = (): number => brokers.virtualMs ?? clock.now()
     const call = Object.assign(brokers, parsed, host, { integer, recordTimeMs })
-    if (form.findsLocalBroker) local = await localControlOptions(call)
-    if (form.findsProjectControl) local = await projectControlOptions(call)
     if (form.sendsRequests) await brokers.findVirtualTime()
     const { json, lines, terminalLines = lines } = await form.run(call)
     if (!parsed.has('json')) return host.isTerminal ? terminalLines : lines

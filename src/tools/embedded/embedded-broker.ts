@@ -44,7 +44,7 @@ export class EmbeddedBroker extends EmbeddedKafka implements RunningBroker {
     if (setting?.declaredTopics) seeds.unshift(setting.declaredTopics)
     const security = setting?.security ?? (await BrokerSecurity.create(options))
     const parts = BrokerParts.create(options, setting, security)
-    parts.instruments.begin(setting !== undefined, options)
+    parts.instruments.begin(options, setting)
     if (seeds.length > 0) parts.node.holdClients()
     await parts.start()
     await setting?.prepare?.(parts.running).catch(async (error: unknown) => {
@@ -108,6 +108,7 @@ export class EmbeddedBroker extends EmbeddedKafka implements RunningBroker {
     const copy = await EmbeddedBroker.start(options, loadConsole, {
       ...memoryNodeOptions(options, this.parts.security.copy()),
       initialUsers: setting?.initialUsers,
+      isForTests: true,
     })
     await copy.beginAsCopyOf(this, setting?.faults)
     return copy

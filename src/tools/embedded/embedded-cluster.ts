@@ -31,6 +31,8 @@ export interface CliClusterOptions {
   /** The port of each broker (default: consecutive ports). */
   readonly ports?: readonly number[] | undefined
   readonly extraListener?: ExtraListener
+  /** Whether to start the journal and the metrics now, instead of at the first use of the control API. */
+  readonly isForTests?: boolean | undefined
   readonly cleanupHold?: CleanupHold | undefined
   /** Faults to inject at startup. */
   readonly faults?: readonly FaultSpec[]
@@ -70,7 +72,7 @@ export class EmbeddedCluster extends EmbeddedKafka implements RunningCluster {
         ? new CleanupHold()
         : setting?.cleanupHold,
     )
-    parts.instruments.begin(setting !== undefined, options)
+    parts.instruments.begin(options, setting)
     if (seeds.length > 0) for (const node of parts.nodes) node.holdClients()
     let cluster: EmbeddedCluster | undefined
     parts.onFailure = (error) => {
@@ -119,6 +121,7 @@ export class EmbeddedCluster extends EmbeddedKafka implements RunningCluster {
     })
     const copy = await EmbeddedCluster.start(options, this.loadConsole, {
       security,
+      isForTests: true,
     })
     await copy.beginAsCopyOf(this, this.setting?.faults)
     return copy

@@ -24,6 +24,7 @@ import { labCommands } from './labs/lab.ts'
 import { playgroundCommands } from './labs/playground.ts'
 import { backgroundCommands } from './local/background.ts'
 import { consoleCommands } from './local/console.ts'
+import { envCommand } from './local/env.ts'
 import { formatCommands } from './local/format.ts'
 import { recordCommands } from './records/records.ts'
 import { transferCommands } from './records/transfer.ts'
@@ -59,30 +60,19 @@ const CONTROL_COMMANDS: readonly CommandForm[] = [
   clusterInfoCommand,
 ]
 
-/** Control commands that only read. The others need an explicit address, or the project file's `controlPort`. */
-const READ_ONLY: ReadonlySet<string> = new Set([
-  'health',
-  'metrics',
-  'journal',
-  'journal warnings',
-  'faults',
-  'faults show',
-  'clock',
-  'snapshot list',
-  'cluster',
-])
+/** Control commands that change nothing. */
+const READ_ONLY =
+  /^(health|metrics|journal( warnings)?|faults( show)?|clock|snapshot list|cluster( info)?|wait .*)$/
 
-function withLocalBroker(form: CommandForm): CommandForm {
-  if (form === clusterInfoCommand) return form
-  if (!READ_ONLY.has(form.words)) return { ...form, findsProjectControl: true }
+function asControlCommand(form: CommandForm): CommandForm {
   const options = { ...form.options, bootstrap: CONNECTION_OPTIONS.bootstrap }
-  return { ...form, options, findsLocalBroker: true }
+  return { ...form, options, effect: () => (READ_ONLY.test(form.words) ? 'reads' : 'writes') }
 }
 
 /** Commands that delete records, offsets, schemas or access rights. */
 const DELETING = /^(\w+ delete|topics (purge|trim)|groups (reset|commit)|brokers remove)$/
 const WRITING =
-  /^(produce|import|generate|resend|brokers empty|\w+ (create|register|add-partitions|alter|set|set-level|unset))$/
+  /^(produce|import|generate|resend|brokers empty|groups expire-locks|\w+ (create|register|add-partitions|alter|set|set-level|unset))$/
 /** Commands that change configs, and the configs that can then delete records. */
 const CONFIGURING = /^(topics alter|configs (set|unset))$/
 const CLEANUP_CONFIG = /retention|cleanup\.policy/
@@ -105,7 +95,7 @@ const BASE_OPTIONS: Options = {
 const CONTROL_OPTIONS: Options = {
   control: {
     value: 'URL|PORT',
-    help: 'Address of the control API; see samsa start --control-port (default: SAMSA_CONTROL_URL)',
+    help: "Address of a samsa broker's control API, which is its console's port (default: SAMSA_CONTROL_URL)",
   },
   'control-token': {
     value: 'TOKEN',
@@ -128,8 +118,8 @@ export function clientCommand(name: string): CommandDefinition<CommandForm> {
     return define(
       kafka.map((form) => ({
         effect: (parsed: UncheckedArguments) => effectOf(form, parsed),
+        sendsRequests: true,
         ...form,
-        sendsRequests: !form.findsLocalBroker,
       })),
       KAFKA_OPTIONS,
     )
@@ -137,6 +127,7 @@ export function clientCommand(name: string): CommandDefinition<CommandForm> {
     initCommand,
     ...backgroundCommands,
     ...consoleCommands,
+    envCommand,
     ...exploreCommands,
     ...playgroundCommands,
     ...labCommands,
@@ -145,5 +136,5 @@ export function clientCommand(name: string): CommandDefinition<CommandForm> {
     ...formatCommands,
   ])
   if (local.length > 0) return define(local, BASE_OPTIONS)
-  return define(select(CONTROL_COMMANDS).map(withLocalBroker), CONTROL_OPTIONS)
+  return define(select(CONTROL_COMMANDS).map(asControlCommand), CONTROL_OPTIONS)
 }

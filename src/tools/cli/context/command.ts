@@ -12,12 +12,12 @@ import type { DataEffect } from './target-guard.ts'
 
 /** The ways in which a command can reach a cluster. */
 export interface Connections {
-  /** The control API. @throws UsageError if no address is specified */
+  /** The control API at the specified URL, or else that of the local broker which is the command's target. */
   readonly api: ControlClient
   /** Chooses the brokers, and reports those of another project. @param given addresses or an alias */
   target(given: string | undefined): Promise<Target>
-  /** Returns the control API of the cluster that {@link kafka} reaches, if it is specified or local. */
-  findControlApi(): Promise<ControlClient | undefined>
+  /** Returns the control API of the cluster that {@link kafka} reaches, if it is specified or that of a local test broker. */
+  findTestApi(): Promise<ControlClient | undefined>
   /** Returns the properties of `--command-config`. */
   readonly commandConfig: () => ClientProperties | undefined
   /** Connects to the cluster. A control URL changes only how the requests travel. */
@@ -34,6 +34,8 @@ export interface CommandHost {
   readonly random: Random
   /** Whether stdout is a terminal. */
   readonly isTerminal: boolean
+  /** Shows a question, and returns whether the user agrees. Absent unless stdin and stderr are terminals. */
+  readonly confirm?: ((question: string) => Promise<boolean>) | undefined
   /** Prints a line while the command is still running. A failure ends the process. */
   readonly print: (line: string) => void
   /** Writes to stdout without a line break, and resolves when it has been flushed. @throws OutputError */
@@ -80,10 +82,6 @@ export interface CommandOutput {
 
 /** A command or subcommand with its implementation. */
 export interface CommandForm<O = unknown> extends CommandSyntax {
-  /** Whether the command only reads from the control API, and may use the port of the console. */
-  readonly findsLocalBroker?: boolean
-  /** Whether the command needs the control API, and may use the one that the project file enables. */
-  readonly findsProjectControl?: boolean
   /** Whether the command works with any Kafka cluster. */
   readonly sendsRequests?: boolean
   /** An invocation that changes data must not reach another project by default. */

@@ -11,14 +11,14 @@ import { clientSecurity } from '../../cluster-client/login/client-config.ts'
 import { ALIAS_FILE, bootstrapAddresses } from '../discovery/bootstrap.ts'
 import { resolveControlToken } from '../discovery/control-token.ts'
 import { DEFAULT_ADDRESS } from '../discovery/default-address.ts'
-import { findControlToken } from '../discovery/local-brokers.ts'
+import { findBrokerByConsole } from '../discovery/local-brokers.ts'
 import { findProject } from '../discovery/project-discovery.ts'
-import { chooseTarget, type Target } from '../discovery/target.ts'
+import { chooseTarget, NoBrokerError, type Target } from '../discovery/target.ts'
 import type { Environment } from '../parsing/environment.ts'
 import { UsageError } from '../parsing/usage.ts'
 import type { ConnectionOption, Connections } from './command.ts'
 import { type ClientProperties, readClientConfig } from './command-config.ts'
-import { ControlClient, controlUrl, hasControlUrl } from './control-client.ts'
+import { ControlClient, type ControlEndpoint, controlUrl, hasControlUrl } from './control-client.ts'
 import { ControlRoute } from './control-route.ts'
 import { KafkaOperations } from './kafka-operations.ts'
 import type { TargetGuard } from './target-guard.ts'
@@ -32,7 +32,7 @@ interface ClientOverrides extends Partial<Omit<SocketTransportOptions, 'security
 
 /** Connects on demand to the cluster that the options and the environment specify. */
 export class LazyConnections implements Connections {
-  #token: string | undefined
+  #endpoint: ControlEndpoint | undefined
   #route: Promise<ControlRoute> | undefined
   #timedRoute: ControlRoute | undefined
   #kafka: Promise<KafkaOperations> | undefined
@@ -58,12 +58,31 @@ export class LazyConnections implements Connections {
   }
 
   get api(): ControlClient {
-    const url = controlUrl(this.option('control'), this.environment)
-    this.#token ??= resolveControlToken(this.option('control-token'), this.environment)
-    return new ControlClient(url, async () => {
-      this.#token ??= await findControlToken(url, this.environment)
-      return this.#token
+    return new ControlClient(async () => {
+      const endpoint = this.#endpoint ?? (await this.#locateApi())
+      // A broker at a specified URL may not have recorded its token yet.
+      if (!this.#hasControlUrl || endpoint.token !== undefined) this.#endpoint = endpoint
+      return endpoint
     })
+  }
+
+  /** @throws NoBrokerError, or Error if the command could change another project's broker */
+  async #locateApi(): Promise<ControlEndpoint> {
+    const { option, environment } = this
+    if (option('control') || this.#hasControlUrl) {
+      const url = controlUrl(option('control'), environment)
+      const token = resolveControlToken(option('control-token'), environment)
+      return {
+        url,
+        token: token ?? (await findBrokerByConsole(url, environment))?.state.controlToken,
+      }
+    }
+    const target = await chooseTarget(option('bootstrap'), environment)
+    const state = target.broker?.state
+    if (!state?.controlUrl) throw noControlApi(target)
+    // The API is on the loopback interface, even if the broker listens on another one.
+    await this.guard?.checkProject({ ...target, isReached: true })
+    return { url: state.controlUrl, token: option('control-token') ?? state.controlToken }
   }
 
   async target(given: string | undefined): Promise<Target> {
@@ -72,10 +91,14 @@ export class LazyConnections implements Connections {
     return target
   }
 
-  async findControlApi(): Promise<ControlClient | undefined> {
+  async findTestApi(): Promise<ControlClient | undefined> {
     if (this.#usesControlApi) return this.api
-    const { controlUrl, controlToken } = (await this.#target()).broker?.state ?? {}
-    return controlUrl ? new ControlClient(controlUrl, async () => controlToken) : undefined
+    const {
+      isForTests,
+      controlUrl: url,
+      controlToken: token,
+    } = (await this.#target()).broker?.state ?? {}
+    return isForTests && url ? new ControlClient(async () => ({ url, token })) : undefined
   }
 
   /** Call this before {@link virtualMs}. */
@@ -130,9 +153,14 @@ export class LazyConnections implements Connections {
     controller?.close()
   }
 
-  get #usesControlApi(): boolean {
+  /** Whether a control URL is specified, and `--bootstrap` does not replace it. */
+  get #hasControlUrl(): boolean {
     const hasBootstrap = this.option('bootstrap') !== undefined
-    const usesControlApi = !hasBootstrap && hasControlUrl(this.option('control'), this.environment)
+    return !hasBootstrap && hasControlUrl(this.option('control'), this.environment)
+  }
+
+  get #usesControlApi(): boolean {
+    const usesControlApi = this.#hasControlUrl
     if (!usesControlApi && this.option('control-token') !== undefined) {
       throw new UsageError(
         '--control-token requires --control or SAMSA_CONTROL_URL, and cannot be used with --bootstrap',
@@ -201,6 +229,18 @@ export class LazyConnections implements Connections {
     this.guard?.checkLogin(broker.state)
     return readClientConfig(broker.state.logins[0]!.properties)
   }
+}
+
+function noControlApi({ bootstrap, broker, isExplicit }: Target): NoBrokerError {
+  if (broker !== undefined) {
+    return new NoBrokerError(
+      `the broker at ${bootstrap} has no control API, as after a start with --no-console or --processes, or by an earlier release`,
+    )
+  }
+  const start = isExplicit ? '' : `start one with samsa ${findProject() ? 'up' : 'start'}, or `
+  return new NoBrokerError(
+    `no local samsa broker found at ${bootstrap}; ${start}specify its console's port with --control URL|PORT or SAMSA_CONTROL_URL`,
+  )
 }
 
 /**

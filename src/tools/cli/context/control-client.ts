@@ -1,5 +1,4 @@
 import { API_HEADER, BINARY_TYPE, COMMAND_USER_AGENT } from '../../embedded/control/endpoint.ts'
-import { findEnclosingProject } from '../discovery/project-discovery.ts'
 import type { Environment } from '../parsing/environment.ts'
 import { UsageError } from '../parsing/usage.ts'
 
@@ -19,14 +18,19 @@ export class ControlApiError extends Error {
   }
 }
 
+export interface ControlEndpoint {
+  readonly url: string
+  readonly token?: string | undefined
+}
+
 /** An HTTP client for a broker's control API. The caller names each response's model as `T`. */
 export class ControlClient {
-  readonly url: string
-  private readonly token: (() => Promise<string | undefined>) | undefined
+  /** Called for each request. */
+  readonly locate: () => Promise<ControlEndpoint>
 
-  constructor(url: string, token?: () => Promise<string | undefined>) {
-    this.url = url
-    this.token = token
+  /** @param endpoint a URL, or a function that finds the API */
+  constructor(endpoint: string | (() => Promise<ControlEndpoint>)) {
+    this.locate = typeof endpoint === 'string' ? async () => ({ url: endpoint }) : endpoint
   }
 
   get<T>(path: string, query: Readonly<Record<string, unknown>> = {}): Promise<T> {
@@ -57,7 +61,8 @@ export class ControlClient {
 
   /** @throws ControlApiError */
   async #request(method: string, path: string, body?: unknown, mediaType = 'application/json') {
-    const response = await this.#fetch(path, {
+    const { url, token } = await this.locate()
+    const response = await this.#fetch({ url, token }, path, {
       method,
       headers: {
         'content-type': mediaType,
@@ -70,15 +75,15 @@ export class ControlClient {
     const text = await response.text()
     if (response.status === 401 && !response.headers.has(API_HEADER)) {
       const advice = "pass the one from its console's URL with --control-token"
-      throw new ControlApiError(`the server at ${this.url} requires a token: ${advice}`, undefined)
+      throw new ControlApiError(`the server at ${url} requires a token: ${advice}`, undefined)
     }
     if (!response.headers.has(API_HEADER)) {
-      const problem = `the server at ${this.url} is not a samsa control API`
+      const problem = `the server at ${url} is not a samsa control API`
       throw new ControlApiError(`${problem} (status ${response.status})`, undefined)
     }
     if (!type.startsWith('application/json')) {
       if (response.ok) return text
-      throw new ControlApiError(`${this.url} returned status ${response.status}`, undefined)
+      throw new ControlApiError(`${url} returned status ${response.status}`, undefined)
     }
     const json = JSON.parse(text)
     if (response.ok) return json
@@ -86,18 +91,21 @@ export class ControlClient {
     throw Object.assign(new ControlApiError(message, code), { advice })
   }
 
-  async #fetch(path: string, init: RequestInit = {}): Promise<Response> {
-    const token = await this.token?.()
+  async #fetch(
+    { url, token }: ControlEndpoint,
+    path: string,
+    init: RequestInit,
+  ): Promise<Response> {
     const headers = new Headers(init.headers)
     if (token !== undefined) headers.set('authorization', `Bearer ${token}`)
     try {
-      return await fetch(`${this.url}${path}`, { ...init, headers })
+      return await fetch(`${url}${path}`, { ...init, headers })
     } catch (error) {
       const { cause } = error as { readonly cause?: NodeJS.ErrnoException }
       // System errors are best described by their code, and fetch errors by their message.
       const systemCode = cause?.code?.startsWith('E') === true ? cause.code : undefined
       const reason = systemCode ?? cause?.message ?? (error as Error).message
-      throw new ControlApiError(`no control API at ${this.url}: ${reason}`, undefined, {
+      throw new ControlApiError(`no control API at ${url}: ${reason}`, undefined, {
         cause: error,
       })
     }
@@ -109,21 +117,13 @@ export const hasControlUrl = (text: string | undefined, environment: Environment
   (text ?? environment[CONTROL_VARIABLE] ?? '') !== ''
 
 /**
- * Resolves the control API's URL from the command line or the environment.
+ * Resolves the control API's URL from the command line or the environment, if {@link hasControlUrl}.
  *
  * @param text a URL, `host:port` or a local port
  * @throws UsageError
  */
 export function controlUrl(text: string | undefined, environment: Environment): string {
   const given = text ?? environment[CONTROL_VARIABLE] ?? ''
-  if (given === '') {
-    const advice = findEnclosingProject()
-      ? 'run samsa up with "controlPort: 0" in the project file, or'
-      : 'start the broker with --control-port, then'
-    throw new UsageError(
-      `no control API specified: ${advice} pass --control URL|PORT or set ${CONTROL_VARIABLE}`,
-    )
-  }
   const full = fullUrl(given)
   const url = URL.canParse(full) ? new URL(full) : undefined
   if (url?.protocol !== 'http:') {

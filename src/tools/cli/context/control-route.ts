@@ -26,11 +26,11 @@ export class ControlRoute implements Network {
 
   /** @throws ControlApiError */
   static async open(api: ControlClient): Promise<ControlRoute> {
-    const entry = await api.get<KafkaEntry>(KAFKA_PATH).catch((error: ControlApiError) => {
+    const entry = await api.get<KafkaEntry>(KAFKA_PATH).catch(async (error: ControlApiError) => {
       if (error.code !== 'NOT_FOUND') throw error
       const advice = 'Restart it with this one, or use --bootstrap'
       throw new ControlApiError(
-        `the broker at ${api.url} has an earlier release. ${advice}`,
+        `the broker at ${(await api.locate()).url} has an earlier release. ${advice}`,
         error.code,
       )
     })

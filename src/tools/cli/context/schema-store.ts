@@ -69,7 +69,7 @@ export async function openSchemaStore(call: StoreCall): Promise<SchemaStore> {
 
 /** Only samsa's registry would read a new `_schemas` topic. */
 async function requireSamsa(call: StoreCall): Promise<void> {
-  if (await call.findControlApi()) return
+  if (await call.findTestApi()) return
   const { brokers } = await call.kafka()
   const nodeId = brokers.nodeIds[0]!
   const resource = {

@@ -42,13 +42,12 @@ export class TargetGuard {
     this.#hasReportedProject = true
   }
 
-  /** A project without data can get its broker from Compose, which samsa cannot tell from another project's. */
+  /** A project can get its broker from Compose, which samsa cannot tell from another project's. */
   async #needsOwnBroker(): Promise<boolean> {
-    const project = this.effect === 'reads' ? undefined : findProject()
+    const project = this.effect === 'deletes' ? findProject() : undefined
     if (project === undefined) return false
     const data = findProjectData(project.directory)
-    if (data === undefined) return this.effect === 'deletes'
-    return (await findLockedDirectory(data)) === undefined
+    return data === undefined || (await findLockedDirectory(data)) === undefined
   }
 
   /** Call this when the command uses a local broker's first login. */

@@ -65,13 +65,20 @@ export interface BrokerState {
   readonly heldTopics?: readonly StricterSetting[]
   /** The warnings of a background start that its launcher prints. */
   readonly warnings?: readonly string[]
+  /** Null for a broker without an HTTP server. */
   readonly controlUrl: string | null
+  /** Whether it was started with `--control-port`. */
+  readonly hasControlPort?: boolean
+  /** Whether it belongs to a test, and has therefore observed its clients from the start. */
+  readonly isForTests?: boolean
   readonly controlToken?: string | undefined
   /** May contain a token. */
   readonly consoleUrl?: string | undefined
   readonly schemaRegistryUrl: string | null
   /** Client configuration files; null for a broker without TLS or users. */
   readonly logins: readonly LoginFiles[] | null
+  /** The output of `samsa env`, which can include a password. Null marks a variable that does not apply. */
+  readonly variables?: Readonly<Record<string, string | null>>
   /** Whether ACLs can hide resources from the first login. */
   readonly isLoginRestricted?: boolean | undefined
   /** Path of the security settings for joining nodes. */

@@ -69,31 +69,17 @@ export async function findBrokerAt(
   return undefined
 }
 
-/** @param url a console's URL without its token */
+/** Returns the broker whose HTTP server has the origin of a URL. */
 export async function findBrokerByConsole(
   url: string,
   environment: Environment,
 ): Promise<BrokerRecord | undefined> {
-  const wanted = url.replace('//localhost:', '//127.0.0.1:')
-  const [found] = await runningBrokers(
-    environment,
-    ({ state }) => state.consoleUrl?.split('?')[0] === wanted,
+  const originOf = (text: string): string =>
+    new URL(text).origin.replace('//localhost:', '//127.0.0.1:')
+  const [found] = await runningBrokers(environment, ({ state }) =>
+    [state.controlUrl, state.consoleUrl].some((each) => each && originOf(each) === originOf(url)),
   )
   return found
-}
-
-/** Returns the token of a local broker's control API or console, which share a port. */
-export async function findControlToken(
-  origin: string,
-  environment: Environment,
-): Promise<string | undefined> {
-  const wanted = origin.replace('//localhost:', '//127.0.0.1:')
-  const [found] = await runningBrokers(environment, ({ state }) => {
-    const url = state.controlUrl ?? state.consoleUrl
-    return url !== undefined && new URL(url).origin === wanted
-  })
-  const { controlToken, consoleUrl } = found?.state ?? {}
-  return controlToken ?? (consoleUrl && new URL(consoleUrl).searchParams.get('token')) ?? undefined
 }
 
 /**

@@ -24,6 +24,8 @@ export interface Started {
   readonly directories: readonly string[] | undefined
   readonly servesClients: boolean
   readonly controlUrl?: string | undefined
+  /** Whether the start has specified `--control-port`, so that the startup message names the API. */
+  readonly hasControlPort?: boolean | undefined
   readonly controlToken?: string | undefined
   readonly consoleUrl?: string | undefined
   readonly schemaRegistryUrl?: string | undefined
@@ -41,6 +43,10 @@ export interface StartResult extends Started {
   readonly nodeId?: string | undefined
   /** The advertised address of each listener. Undefined for a cluster. */
   readonly listeners?: readonly NetworkAddress[]
+  /** The port of the listener for containers. */
+  readonly dockerPort?: number | undefined
+  /** The librdkafka settings of the first login, including those that kcat's file omits. */
+  readonly clientSettings?: ReadonlyMap<string, string> | undefined
   /** Whether ACLs can hide resources from the first login. */
   readonly isLoginRestricted?: boolean | undefined
   /** Returns the brokers; undefined if this process runs none. */

@@ -11,6 +11,9 @@ const BOOTSTRAP_VARIABLE = 'SAMSA_BOOTSTRAP'
 /** The alias that applies outside a project, when no address is specified. */
 const DEFAULT_ALIAS = 'default'
 
+/** No local broker is running where a command needs one. */
+export class NoBrokerError extends Error {}
+
 /** The cluster that a command connects to. */
 export interface Target {
   /** Comma-separated addresses. */
@@ -54,7 +57,7 @@ async function projectAddress(project: LocalProject, environment: Environment): 
   if (own !== undefined && belongsTo(own.state, project)) return localAddressOf(own.state)
   const port = await projectPort(project)
   if (port !== 0) return `${DEFAULT_HOST}:${port}`
-  throw new Error(
+  throw new NoBrokerError(
     "this project's broker is not running, and has no fixed port; start it with samsa up, or specify a broker with --bootstrap HOST:PORT",
   )
 }

@@ -1,7 +1,7 @@
 import { testVariables } from '../../explore/trial/test-variables.ts'
 import type { StartResult } from '../discovery/started.ts'
 import type { Environment } from '../parsing/environment.ts'
-import { readKcatSettings } from '../start/security/kcat-settings.ts'
+import { clientVariables } from '../start/client-variables.ts'
 import type { ExecArguments } from './exec-arguments.ts'
 
 /** For tests that also run under `samsa explore`. Here, samsa enforces no timeout. */
@@ -23,25 +23,7 @@ export function commandEnvironment(
       directory,
       suggestedTimeoutMs: SUGGESTED_TIMEOUT_MS,
     }),
-    ...securityVariables(started),
+    ...clientVariables(bootstrapServers, started),
     ...Object.fromEntries(bootstrapVariables.map((name) => [name, bootstrapServers])),
-  }
-}
-
-/** Returns the client settings of the first user. */
-function securityVariables({ logins: [files] = [], testBrokers }: StartResult): Environment {
-  const settings = readKcatSettings(files)
-  // kcat's file omits values that its format cannot express.
-  const login = files && testBrokers!.clientAccess({ user: files.user }).login
-  return {
-    KAFKA_SECURITY_PROTOCOL: settings.get('security.protocol')?.toUpperCase(),
-    KAFKA_SASL_MECHANISM: settings.get('sasl.mechanism'),
-    KAFKA_SASL_USERNAME: login?.user,
-    KAFKA_SASL_PASSWORD: login?.password,
-    KAFKA_SSL_CA_LOCATION: settings.get('ssl.ca.location'),
-    KAFKA_SSL_CERTIFICATE_LOCATION: settings.get('ssl.certificate.location'),
-    KAFKA_SSL_KEY_LOCATION: settings.get('ssl.key.location'),
-    KCAT_CONFIG: files?.kcat,
-    SAMSA_CLIENT_PROPERTIES: files?.properties,
   }
 }

@@ -1,3 +1,4 @@
+import type { NeededAclsQuery } from '../../embedded/options/needed-acls.ts'
 import { profileIn } from '../../embedded/options/profiles.ts'
 import { forTests, type Project } from '../../embedded/project/project.ts'
 import { describeIgnoredFiles, findEnclosingProject } from '../discovery/project-discovery.ts'
@@ -14,8 +15,11 @@ import { printWarning } from '../terminal/terminal.ts'
 
 const DEFAULT_PROFILE = 'fast'
 
+const ACL_FLAGS = ['acls-format', 'acls-user', 'acls-client', 'acls-as'] as const
+
 export type ExecFlags = ParsedArguments<
-  typeof START_FLAGS & Record<'bootstrap-env' | 'profile' | 'needed-acls' | 'acls-format', Value>
+  typeof START_FLAGS &
+    Record<'bootstrap-env' | 'profile' | 'needed-acls' | (typeof ACL_FLAGS)[number], Value>
 >
 
 export interface ExecArguments {
@@ -24,7 +28,13 @@ export interface ExecArguments {
   /** The names of further variables for the address. */
   readonly bootstrapVariables: readonly string[]
   /** The destination of the needed ACLs. `-` is stdout. */
-  readonly neededAcls: { readonly file: string; readonly format: AclFormat | 'json' } | undefined
+  readonly neededAcls:
+    | {
+        readonly file: string
+        readonly format: AclFormat | 'json'
+        readonly query: NeededAclsQuery
+      }
+    | undefined
   readonly broker: StartArguments
 }
 
@@ -38,17 +48,23 @@ export async function resolveExecArguments(
     for (const sentence of describeIgnoredFiles()) printWarning(sentence)
   }
   const file = parsed.value('needed-acls')
-  if (file === undefined && parsed.isGiven('acls-format'))
-    throw new UsageError('--acls-format requires --needed-acls FILE')
+  const dependent = ACL_FLAGS.find(parsed.isGiven)
+  if (file === undefined && dependent !== undefined)
+    throw new UsageError(`--${dependent} requires --needed-acls FILE`)
   // The file would lose its other keys.
   if (file !== undefined && /(^|[\\/])samsa\.config\.\w+$/.test(file))
     throw new UsageError(
       `--needed-acls would replace the project file ${file}: use another file, and copy its acls`,
     )
   const format = (parsed.value('acls-format') ?? 'project') as AclFormat | 'json'
+  const query = {
+    user: parsed.value('acls-user'),
+    client: parsed.value('acls-client'),
+    as: parsed.value('acls-as'),
+  }
   const adapt = (project: Project): Project => adaptProject(project, file !== undefined)
   return {
-    neededAcls: file === undefined ? undefined : { file, format },
+    neededAcls: file === undefined ? undefined : { file, format, query },
     command: parsed.args,
     bootstrapVariables: parsed.values('bootstrap-env').map(checkVariableName),
     broker: await resolveStartArguments(startFlags(parsed, environment), environment, adapt),

@@ -17,7 +17,6 @@ const HINTS: Readonly<Record<string, string>> = {
   '--background': 'the broker runs only as long as the command',
   '--json': 'the command gets the addresses in its environment',
   '--processes': 'the control API needs all brokers in one process',
-  '--console-port': 'use --control-port, which also serves the console',
   '--version': 'run samsa --version',
 }
 
@@ -51,6 +50,15 @@ const FLAGS: Options = {
     value: 'FORMAT',
     choices: [...ACL_FORMATS, 'json'],
     help: 'Format of --needed-acls: project, kafka-acls or json (default: project)',
+  },
+  'acls-user': { value: 'USER', help: 'With --needed-acls, select one user' },
+  'acls-client': {
+    value: 'PREFIX',
+    help: 'With --needed-acls, select the clients without a login whose client id starts with this text',
+  },
+  'acls-as': {
+    value: 'USER',
+    help: 'With --needed-acls, grant the ACLs of all selected clients to this user',
   },
   ...Object.fromEntries([
     ...Object.entries(COMMON_FLAGS).map(([name, help]) => [

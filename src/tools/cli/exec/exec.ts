@@ -48,7 +48,7 @@ export async function exec(parsed: ExecFlags, onStarted: () => void): Promise<Ex
 async function runWithBroker(args: ExecArguments, onStarted: () => void): Promise<ExitStatus> {
   const orphaned = args.broker.exitWithParent ? parentEnded(systemClock) : undefined
   // Commands such as `samsa down` must not take this broker for the project's.
-  const broker = await completeArguments({ ...args.broker, project: undefined })
+  const broker = await completeArguments({ ...args.broker, project: undefined, isForTests: true })
   const logger = createLogger(broker.logLevel ?? 'warn', 'labelled')
   const record = new OwnRecord(process.env)
   // A broker logs its own failure, and the test can restart it.
@@ -105,7 +105,11 @@ async function runTest(
     )
   }
   if (args.neededAcls)
-    await writeNeededAcls(args.neededAcls, brokers.acls.needed(), status === 0 && !wasInterrupted)
+    await writeNeededAcls(
+      args.neededAcls,
+      brokers.acls.needed(args.neededAcls.query),
+      status === 0 && !wasInterrupted,
+    )
   if (status === 0 && args.broker.failOnWarnings) await scope.end()
   return status
 }

@@ -12,6 +12,8 @@ export interface OptionSyntax {
   readonly choices?: readonly string[]
   /** Makes a numeric value optional, and is used when it is omitted. */
   readonly preset?: number
+  /** The heading in the help (default: `Options:`). Headings appear in the order of their first options. */
+  readonly heading?: string | undefined
   /** Whether the help omits the option. */
   readonly isUnlisted?: boolean
 }

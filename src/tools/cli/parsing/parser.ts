@@ -176,6 +176,7 @@ function addOption(command: Command, name: string, syntax: OptionSyntax): void {
   )
   // --no-initial-controllers is a flag of its own, not the negation of --initial-controllers.
   option.negate = false
+  if (syntax.heading !== undefined) option.helpGroup(syntax.heading)
   option.hideHelp(syntax.isUnlisted ?? false)
   if (preset) option.preset(String(preset))
   if (value !== undefined) option.argParser((next, previous: string[] = []) => [...previous, next])
@@ -336,7 +337,7 @@ export function formatLists(command: Command, help: Help): string {
     text: each.description(),
   }))
   const options = help.visibleOptions(command).map((each) => ({
-    heading: 'Options:',
+    heading: each.helpGroupHeading ?? 'Options:',
     term: help.optionTerm(each),
     text: each.description,
   }))

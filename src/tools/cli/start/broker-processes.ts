@@ -164,6 +164,7 @@ function clusterSettings(
     controllers: 1,
     profile: args.profile,
     port,
+    ports: args.brokerPorts,
     racks: [],
     config: { ...ONE_REPLICA, ...args.config, ...Object.fromEntries(args.settings) },
     security: { settings: new Map(), protocol: 'PLAINTEXT' },

@@ -27,7 +27,7 @@ export const isForLocalContainers = ({
 /** Opens the ports of a broker in a container, or of one with clients in containers. */
 export function containerAccess(args: StartArguments, logger: Logger): ContainerAccess {
   const open = {
-    bindsAllInterfaces: args.container && args.controlPort === undefined,
+    bindsAllInterfaces: args.container,
     // Containers that connect to the broker also need the schema registry.
     registryBindsAllInterfaces: args.container || args.dockerPort !== undefined,
   }

@@ -9,13 +9,13 @@ import { readKcatSettings } from './security/kcat-settings.ts'
 const resultLine = (status: 'ready' | 'error', fields: object): string =>
   escapeJson(JSON.stringify({ status, version: VERSION, ...fields }))
 
+/** @param tested the brokers of a test, which advertise the IP address at which it has reached them */
 export function readyLine(
-  started: Started & Pick<StartResult, 'testBrokers'>,
+  started: Started,
   pid: number,
+  tested?: StartResult['testBrokers'],
 ): string {
-  const { logins = [], directories = [], controlUrl, testBrokers } = started
-  // Such a broker advertises the IP address at which a test has reached it.
-  const tested = controlUrl === undefined ? undefined : testBrokers
+  const { logins = [], directories = [] } = started
   return resultLine('ready', {
     pid,
     bootstrapServers: tested?.bootstrapServers ?? started.addresses,

@@ -66,6 +66,7 @@ export const startedOf = (state: BrokerState): Started => ({
   addresses: localAddressOf(state),
   directories: state.directories?.map((path) => resolve(state.workingDirectory ?? '', path)),
   controlUrl: state.controlUrl ?? undefined,
+  hasControlPort: state.hasControlPort,
   controlToken: state.controlToken,
   consoleUrl: state.consoleUrl,
   schemaRegistryUrl: state.schemaRegistryUrl ?? undefined,

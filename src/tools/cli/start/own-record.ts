@@ -30,6 +30,7 @@ import {
 } from '../discovery/state-directory.ts'
 import type { Environment } from '../parsing/environment.ts'
 import { NODE_VARIABLE } from '../terminal/log.ts'
+import { clientVariables } from './client-variables.ts'
 import { findExposure } from './exposure.ts'
 import type { StartArguments } from './options/arguments.ts'
 import { hasProjectData } from './project-data.ts'
@@ -87,26 +88,31 @@ export class OwnRecord {
       logins = null,
       schemaRegistryUrl = null,
     } = started
-    const { host, dockerPort, project } = args
+    const { host, project, isForTests } = args
+    const localAddress = selectLocalAddress(started, args)
+    const variables = Object.entries(clientVariables(localAddress ?? addresses, started))
     return {
       isBackground: this.isBackground,
       pid: process.pid,
       version: VERSION,
       profile: args.profile,
       addresses,
-      localAddress: selectLocalAddress(started, args),
+      localAddress,
       listenerPorts: started.listeners?.map(({ port }) => port),
       host,
-      dockerPort,
+      dockerPort: started.dockerPort,
       exposure: findExposure(args, started),
       directories,
       workingDirectory: currentDirectory(),
       project,
       controlUrl,
+      hasControlPort: args.controlPort !== undefined,
+      isForTests,
       controlToken: started.controlToken,
       consoleUrl,
       schemaRegistryUrl,
       logins,
+      variables: Object.fromEntries(variables.map(([name, value]) => [name, value ?? null])),
       isLoginRestricted,
       joinFile,
       stopFile: this.#stopFile,

@@ -8,7 +8,7 @@ import { NodeDisk } from '../../../env/disk/node-disk.ts'
 import type { Logger } from '../../../env/logger.ts'
 import { systemClock } from '../../../env/time/clock.ts'
 import { METADATA_TOPIC } from '../../../protocol/metadata-topic.ts'
-import { META_PROPERTIES_FILE } from '../../../storage/file-names.ts'
+import { DIGESTS_FILE, META_PROPERTIES_FILE } from '../../../storage/file-names.ts'
 import { withAdvice } from '../../../util/error-message.ts'
 import { counted, listed } from '../../../util/format.ts'
 import { findControllerMismatch } from '../../embedded/cluster/cluster-directory.ts'
@@ -34,11 +34,30 @@ export const dataDirectoryOf = ({ directory, brokers }: StartArguments): string 
 const namesIn = (path: string): readonly string[] =>
   (new NodeDisk().list(path) ?? []).map(({ name }) => name)
 
-/** Tests whether a start stores a project's data in {@link dataDirectoryOf}. */
-export function hasProjectData(args: StartArguments): boolean {
-  const { project, memory, container, configFile, settings } = args
-  if (project === undefined || memory || container || configFile !== undefined) return false
+/** Tests whether a start stores its data in {@link dataDirectoryOf}. */
+export function usesDataDirectory(args: StartArguments): boolean {
+  const { memory, container, configFile, settings } = args
+  if (memory || container || configFile !== undefined) return false
   return !settings.some(([name]) => name === 'log.dirs' || name === 'log.dir')
+}
+
+/** Tests whether a start stores a project's data in {@link dataDirectoryOf}. */
+export const hasProjectData = (args: StartArguments): boolean =>
+  args.project !== undefined && usesDataDirectory(args)
+
+/** @throws Error if the project file is missing, and the start would serve its secured data to every client */
+export function requireCredentials(args: StartArguments): void {
+  if (!hasProjectData(args) || args.project!.file !== undefined || isSecured(args)) return
+  const path = dataDirectoryOf(args)
+  const file = readMarker(path)?.file
+  if (!file || namedPathType(`${path}/${DIGESTS_FILE}`) === undefined) return
+  throw withAdvice(
+    new Error(
+      `${path} has generated credentials, but its project file ${file} is missing, so the broker would serve the data without TLS or a login.`,
+    ),
+    'Restore that file. To set the data aside and start without it, run: samsa up --fresh',
+    'To serve the data to every client, run: samsa start --no-project',
+  )
 }
 
 /**
@@ -51,6 +70,7 @@ export function prepareProjectData(args: StartArguments, logger: Logger): void {
   const path = dataDirectoryOf(args)
   const isNew = namedPathType(path) === undefined
   if (isNew) reportEarlierData(args, logger)
+  requireCredentials(args)
   if (project.file === undefined) return
   if (!project.hasFlags) requireSameNodes(args)
   if (isNew || args.directory === undefined) hideFromGit(path)

@@ -40,7 +40,7 @@ import {
 } from './image/startup-topics.ts'
 import { checkVolumes } from './image/volumes.ts'
 import { isSecured, type StartArguments } from './options/arguments.ts'
-import { buildConfiguration } from './options/configuration.ts'
+import { buildConfiguration, DOCKER } from './options/configuration.ts'
 import { selectClusterId } from './options/container.ts'
 import { type OwnRecord, selectLocalAddress } from './own-record.ts'
 import { protectionOf } from './project-data.ts'
@@ -103,6 +103,7 @@ async function startNode(
       clusterId,
       security,
       cleanupHold: args.cleanupHold,
+      isForTests: args.isForTests,
       prepare: args.isLocal
         ? (running: LocalBrokers) =>
             shareRetention(running, properties, args.controllerPort !== undefined)
@@ -156,6 +157,10 @@ function describeListeners(
   return {
     addresses: local ?? addressText(endpoint),
     listeners: running.endpoints,
+    dockerPort:
+      args.dockerPort === undefined
+        ? undefined
+        : running.endpoints.find(({ name }) => name === DOCKER)?.port,
     otherAddresses: hosts.map((host) => addressText({ ...endpoint, host })),
     ...(running.testBrokers && servicesOf(running.testBrokers)),
     close: () => running.close(),
@@ -219,7 +224,7 @@ async function startCluster(
     logger,
     ...(memory ? {} : { directory: dataDir }),
   }
-  const { clusterId, cleanupHold, faults, brokerPorts: ports } = args
+  const { clusterId, cleanupHold, faults, isForTests, brokerPorts: ports } = args
   const directory = memory ? undefined : absolutePath(dataDir)
   return withSecurity(
     args,
@@ -229,6 +234,7 @@ async function startCluster(
         clusterId,
         cleanupHold,
         faults,
+        isForTests,
         ports,
         security,
         onFailure,
@@ -290,13 +296,13 @@ export async function startBrokerNode(
 
 /** Selects the options that both a test broker and a cluster take. */
 function commonOptions(args: StartArguments): BrokerOptions {
-  const { controlPort, controlToken, schemaRegistryPort } = args
+  const { controlPort, controlToken, consolePort, schemaRegistryPort } = args
   const passed = OPTION_NAMES.filter((name) => START_OPTIONS[name].use === 'any')
   return {
     ...Object.fromEntries(passed.map((name) => [name, args[name as keyof StartArguments]])),
     seed: args.seeds,
     ...(schemaRegistryPort !== undefined && { schemaRegistry: { port: schemaRegistryPort } }),
-    ...(controlPort !== undefined && {
+    ...((controlPort !== undefined || consolePort !== false) && {
       controlToken: resolveControlToken(controlToken, process.env),
     }),
   }

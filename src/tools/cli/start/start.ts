@@ -22,13 +22,14 @@ import { containerLogLevel, containerRegistryPort, startedLines } from './option
 import { OwnRecord } from './own-record.ts'
 import { markProjectData, prepareProjectData } from './project-data.ts'
 import { Reconciliation } from './reconcile.ts'
+import { RememberedPorts } from './remembered-ports.ts'
 import { startNodes } from './start-nodes.ts'
 import { welcome } from './welcome.ts'
 
 const FAILED = 1
 
 /**
- * Runs a broker, controller or cluster until a signal stops it, or until it fails without a control API that
+ * Runs a broker, controller or cluster until a signal stops it, or until it fails without a test that
  * could restart it.
  *
  * @param onStarted called when startup is complete
@@ -54,8 +55,8 @@ export async function start(given: StartArguments, onStarted: () => void): Promi
     return 0
   })
   const onFailure = (error?: Error): void => {
-    // With the control API, a test can restart the broker, for example after a disk-full fault.
-    if (args.controlPort === undefined || isDirectoryRemoved(error)) fail(FAILED)
+    // A test can restart the broker, for example after a disk-full fault.
+    if (!args.isForTests || isDirectoryRemoved(error)) fail(FAILED)
   }
   if (record.isBackground) {
     // No command could find a broker whose launcher was killed while it waited.
@@ -91,9 +92,11 @@ export async function startAndPublish(
   let started: StartResult | undefined
   try {
     prepareProjectData(args, logger)
-    started = await startNodes(reconciliation.startArguments, record, logger, onFailure)
+    const ports = await RememberedPorts.select(reconciliation.startArguments, process.env)
+    started = await startNodes(ports.startArguments, record, logger, onFailure)
+    ports.save(started, logger)
     const data = started.running && (await reconciliation.apply(started.running, logger))
-    const state = { ...record.stateOf(args, started), ...data }
+    const state = { ...record.stateOf(ports.startArguments, started), ...data }
     warnAbout(state, args, logger)
     markProjectData(args, logger)
     await record.publish(state, args)
@@ -101,7 +104,7 @@ export async function startAndPublish(
     return started
   } catch (error) {
     await started?.close()
-    throw await withConflictingProject(error, args.project, process.env)
+    throw await withConflictingProject(error, args, process.env)
   }
 }
 
@@ -127,13 +130,16 @@ function foregroundLogFormat({ json }: StartArguments): LogFormat {
   return isStderrTerminal() ? 'coloured' : 'json'
 }
 
-function startupLines(
-  { json, container, projectNote }: StartArguments,
-  started: StartResult,
-): readonly string[] {
-  if (json) return [readyLine(started, process.pid)]
+function startupLines(args: StartArguments, started: StartResult): readonly string[] {
+  const { json, container, projectNote, controlPort } = args
+  if (json)
+    return [readyLine(started, process.pid, args.isForTests ? started.testBrokers : undefined)]
   const place = isStdoutTerminal() ? 'foreground' : undefined
-  const lines = welcome({ ...started, projectNote }, process.env, place)
+  const lines = welcome(
+    { ...started, projectNote, hasControlPort: controlPort !== undefined },
+    process.env,
+    place,
+  )
   return container ? [...lines, ...startedLines(started.nodeId)] : lines
 }
 

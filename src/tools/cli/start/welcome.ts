@@ -22,7 +22,7 @@ export function welcome(
   if (schemaRegistryUrl !== undefined) {
     lines.push(`its schema registry is at ${schemaRegistryUrl}`)
   }
-  if (controlUrl !== undefined) lines.push(`its control API is at ${controlUrl}`)
+  if (started.hasControlPort) lines.push(`its control API is at ${controlUrl}`)
   if (consoleUrl !== undefined) lines.push(`its console is at ${consoleUrl}`)
   for (const { user, properties } of logins) {
     const who = user === null ? 'clients log in' : `${shellQuote(user)} logs in`

@@ -22,7 +22,7 @@ export function neededAclLines({ resources, notes }: NeededAcls, format: AclForm
   const commands = resources
     .filter(({ isForRegistry }) => !isForRegistry)
     .flatMap((resource) => [
-      ...(resource.example === null ? [] : [comment(prefixText(resource))]),
+      ...[originOf(resource)].filter(Boolean).map(comment),
       `kafka-acls.sh "$@" ${kafkaAclsOptions(resource)}`,
     ])
   const usage = 'Run this script with --bootstrap-server HOST:PORT [--command-config FILE].'

@@ -350,6 +350,17 @@ export class BrokerContent {
     return replaced
   }
 
+  /** Lists the topics that have records which a reset would not restore. @throws RestoreError */
+  async topicsWithOwnRecords(): Promise<readonly string[]> {
+    try {
+      const { image } = await this.#baseline.contents(false)
+      const { findTopicsWithOwnRecords } = await import('../contents/own-records.ts')
+      return await findTopicsWithOwnRecords(await this.#capture(), image)
+    } catch (error) {
+      throw unchangedError('reset', error)
+    }
+  }
+
   async #restoreBaseline({ keepTopics = false }: ResetOptions): Promise<RestoreResult> {
     const replaced = await this.options.gate.closedDuring(async () => {
       const contents = await this.#baseline.contents(keepTopics).catch((error: unknown) => {

@@ -31,6 +31,7 @@ export function isolatedOptions<T extends BrokerOptions>(
     ...inherited,
     port: 0,
     controlPort: 0,
+    consolePort: options.consolePort && 0,
     ...(options.schemaRegistry && { schemaRegistry: true }),
     config: withoutPlacement(settings),
   }

@@ -134,7 +134,7 @@ export interface RunningBrokers {
   /** The most recent requests and responses. */
   readonly journal: Journal
   readonly clock: BrokerClock
-  /** URL of the HTTP control API, `http://127.0.0.1:port`; undefined without `controlPort`. */
+  /** URL of the HTTP control API, `http://127.0.0.1:port`; undefined with `consolePort: false` and no `controlPort`. */
   readonly controlUrl: string | undefined
   /** The token that the control API requires, as `Authorization: Bearer TOKEN`; undefined if it requires none. */
   readonly controlToken: string | undefined

@@ -107,7 +107,7 @@ export class ClusterSettings {
       ['share.coordinator.state.topic.min.isr', minIsr],
       ...(profile === 'kafka' ? [] : Object.entries(TEST_PROFILE)),
       ...NO_EXPIRATION,
-      ...producerIdDefaults(options.ports?.[0] ?? options.port),
+      ...producerIdDefaults(...(options.ports ?? [options.port])),
       ...profileProperties(profile),
       ...security.settings,
       ...configTexts(config),

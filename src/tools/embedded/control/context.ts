@@ -40,7 +40,10 @@ export interface ControlContext {
     /** @throws RestoreError */
     undo(): Promise<RestoreResult>
     restore(snapshot: BrokerSnapshot): Promise<RestoreResult>
+    topicsWithOwnRecords(): Promise<readonly string[]>
   }
+  /** False for a developer's broker. */
+  readonly isForTests: boolean
   /** Like the broker's methods, but they also return what is missing. */
   readonly listings: {
     groups(): Promise<Listing<string>>
@@ -70,8 +73,8 @@ export interface ControlContext {
   /** Only for a cluster. */
   readonly clusterParts?: ClusterParts
   readonly recording: Recording
-  /** Installs the test interceptors, which add overhead to each request. */
-  readonly attach: () => void
+  /** Starts the journal and the metrics, whose interceptors add overhead to each request. */
+  readonly observe: () => void
   /** Starts the request journal if it is off. It adds overhead to each request. */
   readonly record: () => void
   /** Returns the registry of the schemas in `_schemas`. */

@@ -20,7 +20,7 @@ import { API_HEADER, API_VERSION, COMMAND_USER_AGENT, CONSOLE_PATH } from './end
 import { aclRoutes } from './routes/acls.ts'
 import { brokerRoutes } from './routes/broker.ts'
 import { clusterRoutes } from './routes/cluster.ts'
-import { contentRoutes } from './routes/contents.ts'
+import { contentRoutes, resetPreviewRoute } from './routes/contents.ts'
 import { faultRoutes } from './routes/faults.ts'
 import { groupRoutes } from './routes/groups.ts'
 import { isolatedBrokerRoutes } from './routes/isolated-brokers.ts'
@@ -53,16 +53,13 @@ export function controlHandler(
     failureOf,
     logger: context.logger,
   })
-  const recorded = after(() => context.record(), router)
   const all = mountHandlers(
     [
       ...(loadConsole ? [[CONSOLE_PATH, lazyConsole(context, loadConsole)] as const] : []),
       ...(loadConsole ? [['/', toConsole(router)] as const] : []),
-      ['/journal', recorded],
-      ['/wait', recorded],
     ],
     // The console alone does not need the test interceptors.
-    after(() => context.attach(), router),
+    after(() => context.observe(), router),
   )
   return after(({ headers }) => {
     if (headers['user-agent'] === COMMAND_USER_AGENT) onCommand?.()
@@ -145,5 +142,5 @@ export function controlRoutes(): readonly Route<ControlContext>[] {
   })
   const all: readonly Route<ControlContext>[] = [...routes, description]
   // The requests of commands are no part of the documented API.
-  return [...all, ...kafkaRoutes()]
+  return [...all, ...kafkaRoutes(), resetPreviewRoute(changeLock)]
 }

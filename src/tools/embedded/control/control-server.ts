@@ -39,13 +39,13 @@ export const LIMITS: HttpLimits = {
 }
 
 export interface ControlServerOptions {
-  /** Port of the control API; 0 selects a free port. If undefined, only the console is served. */
+  /** A fixed port, which also enables the server without a console; 0 selects a free port. */
   readonly controlPort: number | undefined
   /** Bearer token that the control API requires (default: that of the console, if it needs one). */
   readonly controlToken?: string | undefined
-  /** Port of the console if there is no control port (default: a free port). False disables the console. */
+  /** Another fixed port of the same server. False disables the console. */
   readonly consolePort: number | false | undefined
-  /** Listen on all interfaces, as in a container, where loopback is unreachable from outside. */
+  /** Whether the console's port listens on all interfaces, as in a container. `controlPort` alone never does. */
   readonly bindsAllInterfaces?: boolean
   /** The config of any one broker. */
   readonly config: BrokerConfig
@@ -56,9 +56,9 @@ export interface ControlServerOptions {
 
 /** The HTTP server of the control API and the console. */
 export interface ControlServer {
-  /** `http://127.0.0.1:port`; undefined if the control API is disabled. */
-  readonly controlUrl: string | undefined
-  /** Undefined if the control API is disabled, or requires no token. */
+  /** `http://127.0.0.1:port` */
+  readonly controlUrl: string
+  /** Undefined if the control API requires no token. */
   readonly controlToken: string | undefined
   /** The console's URL, including the token if one is required; undefined if the console is disabled. */
   readonly consoleUrl: string | undefined
@@ -66,42 +66,74 @@ export interface ControlServer {
   close(): Promise<void>
 }
 
+interface Port {
+  /** Undefined selects the default. */
+  readonly port: number | undefined
+  readonly bindsAllInterfaces: boolean
+}
+
 /**
- * Opens a port for the control API and the console on the loopback addresses. Both require a token if the brokers
- * restrict access, if other hosts can connect, or with `controlToken`.
- * @returns undefined if both are disabled
+ * Opens the server of the control API and the console. Both require a token if the brokers restrict access, if
+ * other hosts can connect, or with `controlToken`.
+ * @returns undefined if the console is disabled, and there is no `controlPort`
  * @throws Error with a user-facing message
  */
 export async function openControlServer(
   options: ControlServerOptions,
 ): Promise<ControlServer | undefined> {
-  const { controlPort, controlToken, consolePort, bindsAllInterfaces = false, config } = options
+  const { controlPort, controlToken, consolePort, config } = options
   if (controlPort === undefined && consolePort === false) return undefined
-  const needsToken = controlToken !== undefined || bindsAllInterfaces || !isOpen(config)
+  const ports = portsOf(options)
+  const isExposed = ports.some(({ bindsAllInterfaces }) => bindsAllInterfaces)
+  const needsToken = controlToken !== undefined || isExposed || !isOpen(config)
   const token = needsToken ? systemRandom.bytes(TOKEN_BYTES).toString('base64url') : undefined
-  const handler = () => guarded(options, token)
-  const specified = controlPort ?? (consolePort || undefined)
-  try {
-    const { address, close } = await listen(specified, bindsAllInterfaces, handler)
-    const url = `http://${bindsAllInterfaces ? 'localhost' : address.host}:${address.port}`
-    const page = `${url}${CONSOLE_PATH}/${token === undefined ? '' : `?token=${token}`}`
-    return {
-      controlUrl: controlPort === undefined ? undefined : url,
-      controlToken: controlPort === undefined ? undefined : (controlToken ?? token),
-      consoleUrl: consolePort === false ? undefined : page,
-      close,
-    }
-  } catch (error) {
-    if (!(error instanceof NetworkError)) throw error
-    const reason = error.code === 'EADDRINUSE' ? `port ${specified} is in use` : error.message
-    const what = controlPort === undefined ? 'console' : 'control API'
-    throw new Error(`Cannot open the ${what}: ${reason}`, { cause: error })
+  // The ports share one handler, which has the snapshots.
+  let loading: Promise<HttpHandler> | undefined
+  const handler = (): Promise<HttpHandler> => {
+    loading ??= guarded(options, token).catch((error: unknown) => {
+      loading = undefined
+      throw error
+    })
+    return loading
+  }
+  const listeners: HttpListener[] = []
+  const close = async (): Promise<void> => {
+    await Promise.all(listeners.map((listener) => listener.close()))
+  }
+  const urls: string[] = []
+  for (const each of ports) {
+    const listener = await listen(each, handler).catch(async (error: unknown) => {
+      await close()
+      throw error instanceof NetworkError ? listenError(error, each, controlPort) : error
+    })
+    const { host, port } = listener.address
+    listeners.push(listener)
+    urls.push(`http://${each.bindsAllInterfaces ? 'localhost' : host}:${port}`)
+  }
+  const page = `${urls.at(-1)}${CONSOLE_PATH}/${token === undefined ? '' : `?token=${token}`}`
+  return {
+    controlUrl: urls[0]!,
+    controlToken: controlToken ?? token,
+    consoleUrl: consolePort === false ? undefined : page,
+    close,
   }
 }
 
+/** Returns one port or, if the options fix two, that of the control API and then that of the console. */
+function portsOf({
+  controlPort,
+  consolePort,
+  bindsAllInterfaces = false,
+}: ControlServerOptions): readonly Port[] {
+  const forControl = { port: controlPort, bindsAllInterfaces: false }
+  const forConsole = { port: consolePort || undefined, bindsAllInterfaces }
+  if (controlPort === undefined) return [forConsole]
+  if (!consolePort) return [forControl]
+  return controlPort === 0 || controlPort === consolePort ? [forConsole] : [forControl, forConsole]
+}
+
 async function listen(
-  specified: number | undefined,
-  bindsAllInterfaces: boolean,
+  { port: specified, bindsAllInterfaces }: Port,
   handler: () => Promise<HttpHandler>,
 ): Promise<HttpListener> {
   const on = (port: number) => systemHttp.listen({ port, bindsAllInterfaces }, handler, LIMITS)
@@ -114,21 +146,26 @@ async function listen(
   }
 }
 
+function listenError(cause: NetworkError, { port }: Port, controlPort: number | undefined): Error {
+  const reason = cause.code === 'EADDRINUSE' ? `port ${port} is in use` : cause.message
+  const service = controlPort !== undefined && port === controlPort ? 'control API' : 'console'
+  return new Error(`Cannot open the ${service}: ${reason}`, { cause })
+}
+
 /** Whether the brokers have no authorizer and only PLAINTEXT listeners. */
 const isOpen = (config: BrokerConfig): boolean =>
   config.get('authorizer.class.name') === '' &&
   config.brokerListeners.every(({ securityProtocol }) => securityProtocol === 'PLAINTEXT')
 
 async function guarded(
-  { handler, controlPort, controlToken, logger }: ControlServerOptions,
+  { handler, controlToken, logger }: ControlServerOptions,
   token: string | undefined,
 ): Promise<HttpHandler> {
   try {
     const inside = await handler()
     if (token === undefined) return inside
     const { TokenGuard } = await import('./token-guard.ts')
-    const api = { token: controlToken ?? token, refusal: UNAUTHORIZED }
-    return new TokenGuard(inside, token, controlPort === undefined ? undefined : api)
+    return new TokenGuard(inside, token, { token: controlToken ?? token, refusal: UNAUTHORIZED })
   } catch (error) {
     logger.error({ err: error }, 'Failed to load the control API')
     throw error

@@ -13,3 +13,6 @@ export const KAFKA_PATH = '/kafka'
 export const BINARY_TYPE = 'application/octet-stream'
 /** A response at that path starts with the virtual time in ms as a double, which is NaN for the system's time. */
 export const TIME_BYTES = 8
+
+/** Path at which `samsa reset` learns what it would delete. It is not part of the documented API. */
+export const RESET_PREVIEW_PATH = '/reset/preview'

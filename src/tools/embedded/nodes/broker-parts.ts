@@ -45,6 +45,8 @@ export interface CliNodeOptions extends NodeConfiguration {
   readonly cleanupHold?: CleanupHold | undefined
   /** Runs before the seeds. A reset keeps the broker configs that it sets. */
   readonly prepare?: ((running: LocalBrokers) => Promise<void>) | undefined
+  /** Whether to start the journal and the metrics now, instead of at the first use of the control API. */
+  readonly isForTests?: boolean | undefined
   /** Faults to inject at startup. */
   readonly faults?: readonly FaultSpec[]
   /** Must match the properties (default: no security). */
@@ -84,7 +86,7 @@ function newNode(
     security,
     clusterId: () => setting?.clusterId,
     // The address must not change when a command's broker attaches its interceptors later.
-    followsLoopback: setting === undefined || options.controlPort !== undefined,
+    followsLoopback: setting === undefined || setting.isForTests === true,
     onFailure: isolateCallback((error) => options.onFailure?.(error)),
   })
 }

@@ -54,6 +54,8 @@ export class Instruments implements NodeInstruments {
   readonly strict: StrictProfile | undefined
   /** Called before the interceptors are first installed. */
   onAttach: (() => void) | undefined
+  /** Whether the brokers belong to a test, and are therefore observed from their start. */
+  isForTests = false
   #isAttached = false
   #isRecording = false
   readonly #added: RequestInterceptor[] = []
@@ -160,15 +162,24 @@ export class Instruments implements NodeInstruments {
   }
 
   /**
-   * Starts the journal, metrics and traffic recording that can be inspected later. Otherwise, the interceptors are
-   * attached on first use.
-   * @param isCommand true for the CLI, whose brokers are inspected only through the control API
+   * Starts what a test can inspect later. Otherwise, the interceptors are attached on first use.
+   * @param command set for the CLI, whose brokers are inspected only through the control API
    */
-  begin(isCommand: boolean, { controlPort, asVersion }: BrokerOptions): void {
+  begin(
+    { controlPort, asVersion }: BrokerOptions,
+    command: { readonly isForTests?: boolean | undefined } | undefined,
+  ): void {
+    this.isForTests = command === undefined || command.isForTests === true
     if (this.strict !== undefined || asVersion !== undefined) this.attach()
-    if (!isCommand || controlPort !== undefined) this.record()
-    if (controlPort !== undefined) for (const node of this.instrumented.nodes) this.metricsOf(node)
-    if (!isCommand) this.recording.begin()
+    if (this.isForTests) this.record()
+    if (this.isForTests && controlPort !== undefined) this.observe()
+    if (command === undefined) this.recording.begin()
+  }
+
+  /** Starts the journal and the metrics. */
+  observe(): void {
+    this.record()
+    for (const node of this.instrumented.nodes) this.metricsOf(node)
   }
 
   readonly histories = (): readonly ClientHistory[] =>

@@ -87,10 +87,7 @@ function check(options: StartOptions, subject: string, names: readonly string[])
   checkFailOnWarnings(options)
   const { controlPort, controlToken, consolePort, memoryBytes = 1, schemaRegistry } = options
   if (controlToken !== undefined) checkControlToken(controlToken, 'controlToken')
-  requireNoConflict({ controlPort, controlToken })
-  // The console can share the control port if `consolePort` is 0 or equal to it.
-  if (consolePort !== 0 && consolePort !== controlPort)
-    requireNoConflict({ controlPort, consolePort })
+  requireNoConflict({ controlPort, controlToken, consolePort })
   if (typeof schemaRegistry === 'object') checkNames(schemaRegistry, ['port'])
   if (!(memoryBytes > 0)) throw new TypeError(`memoryBytes must be positive, got ${memoryBytes}`)
   const plain = withIntegerLimits(options)

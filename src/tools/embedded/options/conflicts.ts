@@ -13,17 +13,11 @@ export function findConflict(
   nameOf: (option: RelatedOption) => string = (option) => option,
 ): Problem | undefined {
   const { port = 0, brokers, controlPort, controlToken, consolePort } = options
-  if (controlToken !== undefined && controlPort === undefined) {
-    return keyProblem(nameOf('controlToken'), `requires ${nameOf('controlPort')}`)
+  if (controlToken !== undefined && controlPort === undefined && consolePort === false) {
+    return keyProblem(nameOf('controlToken'), `requires the console, or ${nameOf('controlPort')}`)
   }
   if (brokers !== undefined && port + brokers - 1 > MAX_PORT) {
     return keyProblem(nameOf('brokers'), `${brokers}: not enough ports from ${port} to ${MAX_PORT}`)
-  }
-  if (typeof consolePort === 'number' && controlPort !== undefined) {
-    return keyProblem(
-      nameOf('consolePort'),
-      `cannot be used with ${nameOf('controlPort')}, which serves the console`,
-    )
   }
   return undefined
 }

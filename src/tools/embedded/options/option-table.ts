@@ -81,7 +81,9 @@ export const START_OPTIONS = {
     },
   },
   port: {
-    schema: port('The port for clients (default: 9092). Tests use a free port.'),
+    schema: port(
+      'The port for clients (default: 9092). With 0, each checkout gets its own ports, and keeps them. Tests use a free port.',
+    ),
     use: 'command',
     worksAcrossProcesses: true,
     flag: 'custom',
@@ -101,7 +103,10 @@ export const START_OPTIONS = {
   schemaRegistry: {
     schema: either(
       flag(),
-      object({}, { port: port('Default: 8081. Tests use a free port.') }),
+      object(
+        {},
+        { port: port('Default: 8081, or a free port with "port: 0". Tests use a free port.') },
+      ),
       'Enables the schema registry.',
     ),
     use: 'command',
@@ -170,25 +175,25 @@ export const START_OPTIONS = {
     schema: either(
       port('Default: a free port.'),
       { type: 'boolean', enum: [false] },
-      'The port of the web console; false disables it.',
+      'The port of the web console and the control API; false disables the console.',
     ),
     use: 'any',
     worksAcrossProcesses: false,
     flag: 'custom',
   },
   controlPort: {
-    schema: port('Enables the HTTP control API on this port.'),
+    schema: port('The port of the control API and the web console (default: a free port).'),
     use: 'any',
     worksAcrossProcesses: false,
     flag: {
       value: 'N',
-      help: 'Serve the HTTP control API for tests on localhost; 0 picks a free port',
+      help: 'Serve the control API and the console on this port of localhost; 0 picks a free one. With --memory, start a test broker, which records requests from its start',
     },
   },
   controlToken: {
     schema: text('The token that the control API requires.'),
     use: 'command',
-    worksAcrossProcesses: true,
+    worksAcrossProcesses: false,
     flag: {
       value: 'TOKEN',
       help: 'Require this token for the control API (default: SAMSA_CONTROL_TOKEN, or a random one on a secured broker)',

@@ -54,18 +54,18 @@ export interface BrokerOptions extends SecurityOptions {
   /** Kafka broker settings, such as `{ 'num.partitions': '3' }`. They override the profile. */
   readonly config?: Readonly<Record<string, string>>
   /**
-   * Enables the HTTP control API on this loopback port; 0 selects a free port (default: disabled). See {@link
+   * Loopback port of the HTTP server, which has the control API and the console (default: a free port). See {@link
    * RunningBroker.controlUrl}.
    */
   readonly controlPort?: number
   /**
    * Token that the control API requires, as `Authorization: Bearer TOKEN` (default: a random one with
-   * TLS, users or ACLs, and otherwise none). Requires {@link controlPort}.
+   * TLS, users or ACLs, and otherwise none).
    */
   readonly controlToken?: string | undefined
   /**
-   * Loopback port of the web console (default: a free port); false disables it. With a {@link controlPort},
-   * the console uses that port. See {@link RunningBroker.consoleUrl}.
+   * Like {@link controlPort}; with both, the server listens on both. False disables the console and, without a
+   * {@link controlPort}, the server. See {@link RunningBroker.consoleUrl}.
    */
   readonly consolePort?: number | false
   /**

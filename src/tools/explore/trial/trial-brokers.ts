@@ -63,6 +63,7 @@ export function startBrokers(
       { ...options, config: { ...CLUSTER_CONFIG, ...config } },
       loadConsole,
       {
+        isForTests: true,
         ports: [testPort, 0, 0],
         extraListener: { name: SERVICE_LISTENER, port: servicePort },
       },

@@ -54,7 +54,7 @@ export const aclCommands: readonly CommandForm[] = [
         'Print the commands that grant them to the user billing',
       ],
     ],
-    findsLocalBroker: true,
+    sendsRequests: false,
     run: async (call) => {
       const query = { user: call.value('user'), client: call.value('client'), as: call.value('as') }
       const json = await call.api.get<NeededAcls>('/acls/needed', query)

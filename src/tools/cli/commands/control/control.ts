@@ -1,3 +1,4 @@
+import { RESET_PREVIEW_PATH } from '../../../embedded/control/endpoint.ts'
 import type {
   ClockModel,
   Health,
@@ -5,11 +6,10 @@ import type {
   SnapshotModel,
   Snapshots,
 } from '../../../embedded/control/models.ts'
+import type { ResetPreview } from '../../../embedded/control/routes/contents.ts'
 import type { Of } from '../../../http/schema.ts'
-import { type CommandForm, withOptions } from '../../context/command.ts'
-import { hasControlUrl, path } from '../../context/control-client.ts'
-import { findProject } from '../../discovery/project-discovery.ts'
-import { UsageError } from '../../parsing/usage.ts'
+import { type CommandContext, type CommandForm, withOptions } from '../../context/command.ts'
+import { path } from '../../context/control-client.ts'
 import { parseDuration } from '../../parsing/values.ts'
 import { cell, table, timeText } from '../../terminal/table.ts'
 import { seedCommand } from './seed.ts'
@@ -65,22 +65,7 @@ export const brokerControlCommands: readonly CommandForm[] = [
   {
     words: 'restart',
     help: 'Restart the broker on the same port, keeping its data. To apply an edited project file, use samsa up',
-    run: async (call) => {
-      try {
-        return { json: await call.api.post('/restart'), lines: ['restarted'] }
-      } catch (error) {
-        const isUnspecified = !hasControlUrl(call.value('control'), call.environment)
-        if (!(error instanceof UsageError && isUnspecified && findProject())) throw error
-        throw new UsageError(
-          'this command needs a running broker whose project file has the key controlPort',
-          undefined,
-          [
-            'To apply edited files, run: samsa up',
-            'To restart the broker, run: samsa down && samsa up',
-          ],
-        )
-      }
-    },
+    run: async ({ api }) => ({ json: await api.post('/restart'), lines: ['restarted'] }),
   },
 ]
 
@@ -91,14 +76,16 @@ export const testDataCommands: readonly CommandForm[] = [
   seedCommand,
   withOptions({
     words: 'reset',
-    help: 'Restore the seeded state, stop all faults and clear the journal',
+    help: 'Restore the seeded state, stop all faults and clear the journal. On a terminal, it asks before it deletes your own records',
     options: {
       undo: { help: 'Undo the last reset or snapshot restore' },
+      yes: { short: 'y', help: 'Do not ask before deleting records that are not in the seed' },
     },
-    run: async ({ api, has }) =>
-      !has('undo')
-        ? resetOutput('reset', await api.post('/reset'))
-        : resetOutput('undone', await api.post('/reset/undo')),
+    run: async (call) => {
+      if (call.has('undo')) return resetOutput('undone', await call.api.post('/reset/undo'))
+      if (!call.has('yes')) await requireConsent(call)
+      return resetOutput('reset', await call.api.post('/reset'))
+    },
   }),
   {
     words: 'snapshot',
@@ -129,6 +116,16 @@ export const testDataCommands: readonly CommandForm[] = [
     }),
   },
 ]
+
+/** @throws Error if a reset would delete a developer's records, and the user at the terminal declines */
+async function requireConsent({ api, confirm }: CommandContext): Promise<void> {
+  if (confirm === undefined) return
+  const { topics } = await api.get<ResetPreview>(RESET_PREVIEW_PATH)
+  if (topics.length === 0) return
+  const question = `A reset deletes the records of ${abbreviate(topics)} that are not in the seed. Continue?`
+  if (!(await confirm(question)))
+    throw new Error('the reset was cancelled, and nothing was changed')
+}
 
 export function healthOutput(json: Of<typeof Health>) {
   const { bootstrapServers, clusterId, profile } = json

@@ -70,7 +70,7 @@ export const journalCommands: readonly CommandForm[] = [
 function explainEmptyResult({ value, environment, notify }: CommandContext): void {
   if (hasControlUrl(value('control'), environment)) return
   notify(
-    'a broker without --control-port starts recording at the first use of its journal or console; earlier requests may be missing',
+    'except in a test, a broker starts recording at the first use of its control API or console; earlier requests may be missing',
   )
 }
 

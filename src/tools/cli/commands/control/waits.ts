@@ -5,6 +5,7 @@ import type { Of } from '../../../http/schema.ts'
 import { type CommandContext, type CommandForm, withOptions } from '../../context/command.ts'
 import { ControlApiError } from '../../context/control-client.ts'
 import { resolveControlToken } from '../../discovery/control-token.ts'
+import { NoBrokerError } from '../../discovery/target.ts'
 import type { Value, ValueName } from '../../parsing/options.ts'
 import type { OptionSyntax, ParsedArguments } from '../../parsing/parser.ts'
 import { UsageError } from '../../parsing/usage.ts'
@@ -45,7 +46,8 @@ export const waitCommands: readonly CommandForm[] = [
         } catch (error) {
           // A local broker opens its port before it records its token.
           const isRetriable =
-            error instanceof ControlApiError && (error.code !== 'UNAUTHORIZED' || !hasToken)
+            error instanceof NoBrokerError ||
+            (error instanceof ControlApiError && (error.code !== 'UNAUTHORIZED' || !hasToken))
           if (!isRetriable || systemClock.monotonicMs() >= deadlineMs) throw error
         }
         await pause(systemClock, READY_POLL_MS)

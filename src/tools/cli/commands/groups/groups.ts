@@ -171,7 +171,7 @@ async function fetchOffsets(
   const report = await (await call.kafka()).offsets(groupId, topic, description)
   const unknown = report.uncommitted.filter(({ lag }) => lag).map(partitionName)
   if (unknown.length === 0) return report
-  const api = await call.findControlApi()
+  const api = await call.findTestApi()
   if (api !== undefined) return api.get(path`/groups/${groupId}/offsets`, { topic })
   call.notify(
     `warning: the lag of group ${groupId} is an upper bound: it has no committed offset in ${listed(unknown, MAX_LISTED)}, and may have started at the end`,

@@ -20,7 +20,7 @@ export async function explainLag(
   const { brokers } = await call.kafka()
   // Without the control API, the start of a consumer that has not committed is unknown.
   const hasStartOffsets =
-    report.uncommitted.every(({ lag }) => !lag) || (await call.findControlApi()) !== undefined
+    report.uncommitted.every(({ lag }) => !lag) || (await call.findTestApi()) !== undefined
   const onWatch = (maxMs: number): void => {
     if (call.isTerminal)
       call.notify(`measuring the rates for up to ${formatDuration(maxMs)}; --watch 0 skips this`)

@@ -30,7 +30,8 @@ export const shareGroupCommands: readonly CommandForm[] = [
   withOptions({
     words: 'groups records',
     args: ['GROUP'],
-    help: 'Show the record states of a share group (needs the control API)',
+    help: 'Show the record states of a share group in a samsa broker',
+    sendsRequests: false,
     options: {
       ...shareRecordOptions,
       num: {
@@ -54,7 +55,8 @@ export const shareGroupCommands: readonly CommandForm[] = [
   withOptions({
     words: 'groups expire-locks',
     args: ['GROUP'],
-    help: 'Expire the acquisition locks of a share group (needs the control API)',
+    help: 'Expire the acquisition locks of a share group in a samsa broker',
+    sendsRequests: false,
     options: { ...partitionOptions, offset: { value: 'OFFSET', help: 'Select only this offset' } },
     run: async (call) => {
       const [partition, offset] = [call.integer('partition'), call.integer('offset')]

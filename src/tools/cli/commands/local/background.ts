@@ -44,7 +44,7 @@ export const backgroundCommands: readonly CommandForm[] = [
     options: {
       fresh: { help: 'Rename the data directory, and start with only the seed' },
       'accept-data-loss': {
-        help: 'Let a stricter retention or cleanup policy delete records, or start although the project file is missing',
+        help: 'Let a stricter retention or cleanup policy delete records',
       },
     },
     hints: {
@@ -145,10 +145,13 @@ async function status({ environment, notify }: CommandContext): Promise<CommandO
   const list = () => listBrokers(environment)
   const brokers = []
   for (const record of await (here ? withProjectLock(here, list) : list())) {
-    // The output must not contain tokens.
+    // The output must not contain tokens or passwords.
     const {
       consoleUrl,
       controlToken,
+      hasControlPort,
+      isForTests,
+      variables,
       project,
       isBackground,
       isLoginRestricted,

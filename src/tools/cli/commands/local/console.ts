@@ -2,13 +2,9 @@ import { openInBrowser } from '../../../../env/process/child-processes.ts'
 import { CONSOLE_PATH } from '../../../embedded/control/endpoint.ts'
 import { type CommandContext, type CommandForm, withOptions } from '../../context/command.ts'
 import { controlUrl, hasControlUrl } from '../../context/control-client.ts'
-import type { BrokerState } from '../../discovery/broker-record.ts'
 import { DEFAULT_ADDRESS } from '../../discovery/default-address.ts'
-import { findBrokerByConsole, findProjectBroker } from '../../discovery/local-brokers.ts'
-import { currentProject, findProject } from '../../discovery/project-discovery.ts'
-import { UsageError } from '../../parsing/usage.ts'
-
-type ControlOptions = Readonly<Record<string, string | undefined>>
+import { findBrokerByConsole } from '../../discovery/local-brokers.ts'
+import { findProject } from '../../discovery/project-discovery.ts'
 
 export const consoleCommands: readonly CommandForm[] = [
   withOptions({
@@ -21,7 +17,7 @@ export const consoleCommands: readonly CommandForm[] = [
       },
       control: {
         value: 'URL|PORT',
-        help: 'Address of its control API, if any (default: SAMSA_CONTROL_URL)',
+        help: 'Address of its control API (default: SAMSA_CONTROL_URL)',
       },
       'no-browser': { help: 'Print the URL without opening it' },
     },
@@ -53,41 +49,6 @@ async function locateConsole(call: CommandContext): Promise<string> {
     `no samsa broker with a console found at ${text}; samsa ${findProject() ? 'up' : 'start'} runs one and prints its console URL`,
   )
 }
-
-/**
- * Returns the options that reach a local broker's control API through its console, or none if a control API
- * is specified.
- *
- * @throws UsageError if there is no such broker
- */
-export async function localControlOptions(call: CommandContext): Promise<ControlOptions> {
-  const { isGiven, value, environment } = call
-  if (isGiven('control')) return {}
-  if (hasControlUrl(undefined, environment) && !isGiven('bootstrap')) return {}
-  const { bootstrap: text, broker } = await call.target(value('bootstrap'))
-  const url = broker?.state.consoleUrl
-  if (url === undefined && broker?.state.controlUrl) return controlOptionsOf(broker.state, call)
-  if (url === undefined) {
-    throw new UsageError(
-      `no control API specified, and no local samsa broker with a console found at ${text}: pass --bootstrap HOST:PORT or --control URL|PORT, or set SAMSA_CONTROL_URL`,
-    )
-  }
-  const { origin, searchParams } = new URL(url)
-  return { control: origin, 'control-token': searchParams.get('token') ?? undefined }
-}
-
-/** Returns the options that reach the control API that this project's file has enabled, unless another is specified. */
-export async function projectControlOptions(call: CommandContext): Promise<ControlOptions> {
-  const { value, environment } = call
-  if (hasControlUrl(value('control'), environment) || environment.SAMSA_BOOTSTRAP) return {}
-  const state = (await findProjectBroker(currentProject(), environment))?.state
-  return state?.controlUrl && !state.project!.hasFlags ? controlOptionsOf(state, call) : {}
-}
-
-const controlOptionsOf = (state: BrokerState, { value }: CommandContext): ControlOptions => ({
-  control: state.controlUrl!,
-  'control-token': value('control-token') ?? state.controlToken,
-})
 
 async function isReachable(url: string): Promise<boolean> {
   try {

@@ -49,6 +49,8 @@ export interface StartArguments extends Omit<CommandOptions, 'schemaRegistry'> {
   readonly cleanupHold?: CleanupHold | undefined
   /** Whether it is a developer's broker, and neither a test's nor one with a configuration for Apache Kafka. */
   readonly isLocal?: boolean
+  /** Whether it is a test's broker, which is observed from its start and survives the failure of its disk. */
+  readonly isForTests: boolean
   readonly profile: ProfileName
   /** Undefined disables the schema registry. */
   readonly schemaRegistryPort: number | undefined

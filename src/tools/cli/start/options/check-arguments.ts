@@ -126,7 +126,7 @@ function requireDistinctPorts(args: StartArguments): void {
     // With --host, these can be on another interface.
     ...(args.host === undefined && {
       'control-port': [args.controlPort],
-      'console-port': [args.consolePort],
+      'console-port': args.consolePort === args.controlPort ? [] : [args.consolePort],
       'schema-registry': [args.schemaRegistryPort],
     }),
   }

@@ -48,7 +48,7 @@ const PROTOCOLS = 'listener.security.protocol.map'
 const CONTROLLERS = 'controller.listener.names'
 const CONTROLLER = 'CONTROLLER'
 /** The listener for local containers, and their name for the host machine. */
-const DOCKER = 'DOCKER'
+export const DOCKER = 'DOCKER'
 const DOCKER_HOST = 'host.docker.internal'
 const MISSING_ROLES =
   'process.roles is not set. ZooKeeper mode was removed in Apache Kafka 4. Add ' +

@@ -110,7 +110,7 @@ async function withClones(
   options: CommandOptions,
   environment: Environment,
 ): Promise<StartArguments> {
-  const { schemaRegistry, seeds, container, port } = options
+  const { schemaRegistry, seeds, container } = options
   if (schemaRegistry !== undefined || seeds.length === 0) return toStartArguments(options)
   if (container) {
     const { containerRegistryPort } = await import('./container.ts')
@@ -118,17 +118,21 @@ async function withClones(
   }
   const { needsRegistry } = await import('./cloned-schemas.ts')
   if (!seeds.some(needsRegistry)) return toStartArguments(options)
-  const isPortFree = port === 0 || isTestBroker(options)
-  return toStartArguments({ ...options, schemaRegistry: isPortFree ? { port: 0 } : true })
+  return toStartArguments({
+    ...options,
+    schemaRegistry: isTestBroker(options) ? { port: 0 } : true,
+  })
 }
 
 /** Adds the command's defaults, and checks the result. @throws UsageError */
 function toStartArguments({ schemaRegistry, ...options }: CommandOptions): StartArguments {
   const { profile = 'kafka', tls, tlsHosts } = options
-  const { port = DEFAULT_REGISTRY_PORT } = typeof schemaRegistry === 'object' ? schemaRegistry : {}
+  const defaultPort = options.port === 0 ? 0 : DEFAULT_REGISTRY_PORT
+  const { port = defaultPort } = typeof schemaRegistry === 'object' ? schemaRegistry : {}
   const { hosts = [] } = typeof tls === 'object' ? tls : {}
   const args = {
     ...options,
+    isForTests: options.memory && options.controlPort !== undefined,
     profile,
     schemaRegistryPort: schemaRegistry ? port : undefined,
     tlsHosts: tlsHosts.length > 0 ? tlsHosts : hosts,
@@ -218,10 +222,13 @@ async function withoutOverridden(
   if (given.usersFile !== undefined) delete kept.users
   // Such a cluster has no test API.
   if (given.separateProcesses) delete kept.failOnWarnings
-  if (given.controlPort !== undefined && kept.consolePort !== false) delete kept.consolePort
   if (environment.SAMSA_CONTROL_TOKEN) delete kept.controlToken
   if (given.container || given.brokers !== undefined) delete kept.dockerPort
   if (given.container) {
+    // A container publishes a fixed port.
+    if (kept.port === 0) delete kept.port
+    // The file must not expose the server that the flag keeps inside the container.
+    if (given.controlPort !== undefined && kept.consolePort !== false) delete kept.consolePort
     const { containerRegistryPort } = await import('./container.ts')
     if (containerRegistryPort(environment) !== undefined) delete kept.schemaRegistry
     if (environment.SAMSA_AS_VERSION) delete kept.asVersion

@@ -21,7 +21,7 @@ export const START_FLAGS = {
   port: {
     short: 'p',
     value: 'N',
-    help: `Listen for clients on this port; 0 picks a free one (default: ${DEFAULT_PORT})`,
+    help: `Listen for clients on this port; 0 picks a free one, which the data directory remembers (default: ${DEFAULT_PORT})`,
   },
   host: {
     value: 'NAME',
@@ -76,8 +76,11 @@ export const START_FLAGS = {
     multiple: true,
     help: 'Add a SCRAM user to a new cluster, for example SCRAM-SHA-256=[name=alice,password=secret]',
   },
-  'console-port': { value: 'N', help: 'Serve the web console on this port (default: a free port)' },
-  'no-console': { help: 'Disable the web console' },
+  'console-port': {
+    value: 'N',
+    help: 'Serve the web console and the control API on this port (default: a free port)',
+  },
+  'no-console': { help: 'Disable the web console and, without --control-port, the control API' },
   'schema-registry': {
     value: 'PORT',
     preset: DEFAULT_REGISTRY_PORT,
@@ -106,6 +109,38 @@ export const START_FLAGS = {
   version: { short: 'v', help: 'Print the version' },
 } satisfies Options
 
+/** The flags in the order of the help. It lists any others after the everyday ones. */
+const HEADINGS: Readonly<Record<string, readonly string[]>> = {
+  'Options:': ['port', 'data-dir', 'memory', 'seed', 'schema-registry', 'set', 'background'],
+  'Configuration:': [
+    'project',
+    'no-project',
+    'profile',
+    'config',
+    'as-version',
+    'container',
+    'accept-data-loss',
+    'log-level',
+  ],
+  'Network:': ['host', 'docker-port', 'console-port', 'no-console'],
+  'Security:': ['tls', 'tls-host', 'user', 'users', 'iam-user', 'add-scram', 'control-token'],
+  'Clusters:': ['brokers', 'broker-ports', 'processes', 'controller-port', 'cluster-id'],
+  'Tests and scripts:': [
+    'control-port',
+    'fault',
+    'clock',
+    'fail-on-warnings',
+    'json',
+    'exit-with-parent',
+  ],
+}
+
+const GROUPED_FLAGS: Options = Object.fromEntries(
+  Object.entries(HEADINGS).flatMap(([heading, names]) =>
+    names.map((name) => [name, { ...(START_FLAGS as Options)[name]!, heading }]),
+  ),
+)
+
 export type StartFlags = ParsedArguments<typeof START_FLAGS>
 
 export const START: CommandDefinition = {
@@ -115,7 +150,8 @@ export const START: CommandDefinition = {
       words: 'start',
       args: ['[FILE]'],
       help: "Start a broker. FILE is the same as --config FILE. Without it, samsa uses Kafka's single-node defaults, but records and offsets do not expire. Press Ctrl-C to stop.",
-      options: START_FLAGS,
+      // The first spread sets the order, and the last one the headings.
+      options: { ...GROUPED_FLAGS, ...START_FLAGS, ...GROUPED_FLAGS },
     },
   ],
   common: HELP_OPTION,

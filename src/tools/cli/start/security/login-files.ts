@@ -42,6 +42,12 @@ export async function writeCredentials(
   return files.write(JOIN_FILE, JOIN_HEADER + propertiesText(node.joining))
 }
 
+export interface WrittenLogin {
+  readonly files: LoginFiles
+  /** All librdkafka settings. */
+  readonly settings: ReadonlyMap<string, string>
+}
+
 /**
  * Writes client configuration files for each user, readable only by their owner.
  *
@@ -51,7 +57,7 @@ export function writeLoginFiles(
   { security }: Credentials,
   bootstrap: string,
   files: GeneratedFiles,
-): readonly LoginFiles[] {
+): readonly WrittenLogin[] {
   return security.clientUsers.map((user, index) => {
     // The first user's files have fixed names.
     const suffix = index === 0 ? '' : `-${encodeURIComponent(user!)}`
@@ -67,7 +73,7 @@ export function writeLoginFiles(
     const kcatLines = settings.filter(isValidForKcat).map(([name, value]) => `${name}=${value}\n`)
     const kcat = files.write(`kcat${suffix}.conf`, kcatLines.join(''))
     const notForKcat = settings.filter((each) => !isValidForKcat(each)).map(([name]) => name)
-    return { user, properties, kcat, notForKcat }
+    return { files: { user, properties, kcat, notForKcat }, settings: new Map(settings) }
   })
 }
 

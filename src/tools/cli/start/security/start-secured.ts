@@ -66,10 +66,12 @@ export async function startSecured(
       logger,
     )
     const joinFile = await writeCredentials(credentials, target)
-    const logins = writeLoginFiles(credentials, running.addresses, target)
+    const written = writeLoginFiles(credentials, running.addresses, target)
+    const logins = written.map((each) => each.files)
+    const clientSettings = written[0]!.settings
     target.saveDigests()
     const isLoginRestricted = credentials.security.isRestricted(logins[0]!.user)
-    return { ...running, logins, joinFile, isLoginRestricted, close }
+    return { ...running, logins, clientSettings, joinFile, isLoginRestricted, close }
   } catch (error) {
     await close()
     throw error

@@ -84,7 +84,7 @@ export const brokerRoutes = (changeLock: Mutex): readonly Route<ControlContext>[
         throw new HttpError(
           409,
           'CLOCK_NOT_VIRTUAL',
-          'The clock is not virtual: start with --clock virtual',
+          'The clock is not virtual: start with --clock virtual, or set "clock: virtual" in the project file',
         )
       }
       await withBadRequestErrors(() => context.broker.clock.advance(advance as Duration))

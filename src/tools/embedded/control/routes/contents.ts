@@ -12,6 +12,7 @@ import { namesFiles, parseSeed, type SeedFormat, withFiles } from '../../seed/se
 import { SeedModel } from '../../seed/seed-model.ts'
 import { memoryStorage } from '../../seed/seed-storage.ts'
 import type { ControlContext } from '../context.ts'
+import { RESET_PREVIEW_PATH } from '../endpoint.ts'
 import { ResetResult, Seeded, SnapshotModel, Snapshots, warningsModel } from '../models.ts'
 import { seedUploadRoutes } from './seed-uploads.ts'
 
@@ -95,6 +96,21 @@ const resetRoutes = (changeLock: Mutex): readonly Route<ControlContext>[] => [
     handle: async ({ context: { content } }) => gone(await changeLock.run(() => content.undo())),
   }),
 ]
+
+/** What a reset would delete. */
+export interface ResetPreview {
+  /** The topics with records that the seed lacks. Empty for the broker of a test, which expects to lose them. */
+  readonly topics: readonly string[]
+}
+
+export const resetPreviewRoute = (changeLock: Mutex): Route<ControlContext> =>
+  route({
+    method: 'GET',
+    path: RESET_PREVIEW_PATH,
+    handle: async ({ context: { content, isForTests } }): Promise<ResetPreview> => ({
+      topics: isForTests ? [] : await changeLock.run(() => content.topicsWithOwnRecords()),
+    }),
+  })
 
 const gone = (replaced: RestoreResult) => ({ done: true, ...replaced })
 

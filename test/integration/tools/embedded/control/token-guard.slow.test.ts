@@ -106,7 +106,10 @@ for (const start of [startBroker, startCluster]) {
 
   t.test(`an isolated copy of ${start.name} has the same token`, async (t) => {
     await using brokers = await start({ ...size, ...SECURITY.users, controlPort: 0 })
-    const api = new ControlClient(brokers.controlUrl!, async () => brokers.controlToken)
+    const api = new ControlClient(async () => ({
+      url: brokers.controlUrl!,
+      token: brokers.controlToken,
+    }))
     const copy = await api.post<RunningBrokers>('/isolated-brokers', {})
     t.not(copy.controlUrl, brokers.controlUrl)
     t.equal(await statusOf(copy, '/topics'), 401)

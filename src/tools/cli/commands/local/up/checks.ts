@@ -13,7 +13,12 @@ import type { Environment } from '../../../parsing/environment.ts'
 import { isSecured, type StartArguments } from '../../../start/options/arguments.ts'
 import { buildConfiguration } from '../../../start/options/configuration.ts'
 import { resolveDefaultStart } from '../../../start/options/resolve-arguments.ts'
-import { dataDirectoryOf, requireOnlyData, requireSameNodes } from '../../../start/project-data.ts'
+import {
+  dataDirectoryOf,
+  requireCredentials,
+  requireOnlyData,
+  requireSameNodes,
+} from '../../../start/project-data.ts'
 import { requireNoUnknownBroker } from '../unknown-broker.ts'
 import { requireFreePorts } from './ports.ts'
 
@@ -42,6 +47,7 @@ export async function checkStart(request: UpRequest): Promise<CheckedStart> {
   if (isFresh) requireOnlyData(start.data, args.project!)
   else {
     requireWritableData(start.data)
+    requireCredentials(args)
     if (args.project?.file !== undefined) requireSameNodes(args)
   }
   await requireFreePorts(args, brokerConfigOf(args, environment), running, environment)

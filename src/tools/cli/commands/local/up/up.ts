@@ -27,6 +27,7 @@ import type { Environment } from '../../../parsing/environment.ts'
 import type { Flag } from '../../../parsing/options.ts'
 import { launch, startedOf } from '../../../start/launch.ts'
 import { putBack, setAside } from '../../../start/project-data.ts'
+import { OLD_DATA_VARIABLE } from '../../../start/remembered-ports.ts'
 import { displayPath, welcome } from '../../../start/welcome.ts'
 import { type CheckedStart, CONFIRM_FLAG, checkStart, type UpRequest } from './checks.ts'
 import { describeNewDifferences } from './new-differences.ts'
@@ -106,7 +107,8 @@ async function startOrRestore(
       if (oldData !== undefined) report(`the old data is in ${oldData}`)
     })
     const flags = request.isConfirmed ? [`--${CONFIRM_FLAG}`] : []
-    const state = await launch(['start', ...flags], environment).finally(removeListener)
+    const variables = { [OLD_DATA_VARIABLE]: oldData ?? '' }
+    const state = await launch(['start', ...flags], environment, variables).finally(removeListener)
     if (args.project?.file === undefined) markWithoutFile(data)
     return { state, oldData }
   } catch (error) {
