@@ -10,7 +10,7 @@ const pages = (routes: string) => each('console ', routes)
 /** The entry points that are not timed, by reason. */
 export const EXCLUSIONS: Readonly<Record<string, readonly string[]>> = {
   'Its work does not depend on the amount of data.': [
-    ...commands(`status, logs, console, playground, format, health, advertise, clock, wait ready,
+    ...commands(`status, logs, console, env, playground, format, health, advertise, clock, wait ready,
       wait fault, snapshot list, snapshot delete, journal clear, faults, faults add, faults show,
       faults stop, faults resume, faults clear`),
     ...tools('broker-api-versions, cluster, features, metadata-quorum, storage, ready'),
@@ -60,6 +60,8 @@ export const EXCLUSIONS: Readonly<Record<string, readonly string[]>> = {
     ...control('POST /wait/request, GET /acls/needed'),
     ...pages('POST /exchanges/open, POST /bytes'),
   ],
+  'Only a command on a terminal sends it, and it reads no more records than the seed has.':
+    control('GET /reset/preview'),
   'A timed command sends this request.':
     control(`POST /restart, POST /wait/group, POST /wait/commit,
     POST /wait/share-records, POST /share-groups/{groupId}/expire-locks, POST /seed-uploads,

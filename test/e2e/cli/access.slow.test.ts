@@ -188,7 +188,7 @@ for (const options of ['--user alice', '--tls --brokers 2']) {
 t.test('invalid options are rejected without printing the token', async (t) => {
   const { cli } = workspace(t)
   for (const [options, stderr] of [
-    ['--control-token sesame', /requires --control-port/],
+    ['--control-token sesame --no-console', /requires the console, or --control-port/],
     ['--control-port 0 --control-token=', /printable ASCII/],
     ['--control-port 0 --control-token sesame\r', /printable ASCII/],
     ['--tls-host node2', /requires --tls/],

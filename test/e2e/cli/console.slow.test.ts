@@ -113,6 +113,4 @@ t.test('samsa console finds the console of a broker by its client port', async (
   // The output is complete once the process has exited.
   await controlled.kill('SIGTERM')
   t.match(controlled.stdout, /^samsa is ready at .+\nits control API is at http:\S+\n$/)
-  const wrong = await cli('start', '--control-port', '0', '--console-port', '0')
-  t.match(wrong, { exitCode: 2, stderr: /--console-port cannot be used with --control-port/ })
 })

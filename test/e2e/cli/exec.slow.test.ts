@@ -303,6 +303,19 @@ t.test(
       /\nacls:\n {2}- \{ user: ANONYMOUS, allow: describe, group: shop \} # used by kafkajs\n$/,
     )
     t.equal((await exec(['--', ...service], { cwd })).code, 0)
+    const script = async (client: string): Promise<string> => {
+      const selectors = [
+        '--acls-client',
+        client,
+        '--acls-as',
+        'shop',
+        '--acls-format',
+        'kafka-acls',
+      ]
+      return (await exec(['--needed-acls', '-', ...selectors, '--', ...service], { cwd })).stdout
+    }
+    t.match(await script('kafkajs'), /# used by kafkajs\nkafka-acls.sh .*User:shop .*--group shop/)
+    t.notMatch(await script('billing'), /kafka-acls.sh/)
     const failed = await exec([
       '--needed-acls',
       '-',

@@ -50,7 +50,10 @@ for (const start of [startBroker, startCluster]) {
     ])
     await (await start({ users: { alice: 'secret' }, controlPort: 0 })).close()
     t.strictSame(warnings, [])
-    await t.rejects<unknown>(start({ controlToken: 'sesame' }), /requires controlPort/)
+    await t.rejects<unknown>(
+      start({ controlToken: 'sesame', consolePort: false }),
+      /or controlPort/,
+    )
   })
 }
 

@@ -6,7 +6,6 @@ import assert from 'node:assert/strict'
 import { rmSync } from 'node:fs'
 import * as fc from 'fast-check'
 import { type Test, t } from '#tap'
-import { ControlClient } from '../../../src/tools/cli/context/control-client.ts'
 import { freePort } from '../../support/ports.ts'
 import { until } from '../../support/until.ts'
 import { query } from './checkout.ts'
@@ -117,12 +116,10 @@ class History {
   protectedCount = 0
   private readonly machine: Machine
   private readonly port: number
-  private readonly controlPort: number
 
-  constructor(machine: Machine, port: number, controlPort: number) {
+  constructor(machine: Machine, port: number) {
     this.machine = machine
     this.port = port
-    this.controlPort = controlPort
   }
 
   async step({ removals, edits, isKilled, days, action, recreation }: Step): Promise<void> {
@@ -141,7 +138,7 @@ class History {
     const { exitCode, stderr } = await machine.run('a', this.#commandFor(action))
     assert.equal(exitCode, 0, stderr)
     if (action === 'confirm') for (const record of this.#records.values()) record.settings = []
-    if (this.#isUndoDue) await this.#control('/reset/undo')
+    if (this.#isUndoDue) await this.#control('reset --undo')
     this.#isUndoDue = false
     // A start without the project file has no seed.
     await query(this.port, 'topics create orders').catch(() => {})
@@ -159,29 +156,31 @@ class History {
     if (action !== 'noProject') return 'up'
     const settings = Object.entries({ ...FAST_CLEANUP, 'log.retention.ms': -1 })
     const flags = settings.map(([name, value]) => `--set ${name}=${value}`).join(' ')
-    return `start --background --no-project --profile fast --port ${this.port} --control-port ${this.controlPort} ${flags}`
+    return `start --background --no-project --profile fast --port ${this.port} ${flags}`
   }
 
   async #recreate(recreation: Step['recreation'], current: Settings): Promise<void> {
     if (recreation === 'none') return
     if (recreation === 'snapshot') {
-      const { id } = await this.#control('/snapshots')
-      await this.#control(`/snapshots/${id}/restore`)
+      const { id } = await this.#control('snapshot')
+      await this.#control(`snapshot restore ${id}`)
     } else {
       // Without a change, the reset itself can restore the records, and then saves nothing.
       if (recreation !== 'reset') await query(this.port, 'produce changed x -k x')
-      const { undo } = await this.#control('/reset')
+      const { undo } = await this.#control('reset')
       this.#isUndoDue = recreation === 'lateUndo'
       if (this.#isUndoDue) return
       await this.#awaitCleanup(current)
-      if (undo === 'kept') await this.#control('/reset/undo')
+      if (undo === 'kept') await this.#control('reset --undo')
     }
     await this.#awaitCleanup(current)
     await this.#check(current)
   }
 
-  #control(path: string): Promise<{ id?: string; undo?: string }> {
-    return new ControlClient(`http://127.0.0.1:${this.controlPort}`).post(path)
+  async #control(line: string): Promise<{ id?: string; undo?: string }> {
+    const { exitCode, stdout, stderr } = await this.machine.run('a', `${line} --json`)
+    assert.equal(exitCode, 0, stderr)
+    return JSON.parse(stdout)
   }
 
   /** @param partitions a high number makes the first seed slow */
@@ -198,10 +197,10 @@ class History {
     const seedAt = (place: Edit['place']) => ({ topics: { orders: { configs: at(place) } } })
     const between = { topics: { [`between${this.#steps}`]: { partitions } } }
     const config = { ...FAST_CLEANUP, 'log.retention.hours': 168, ...at('config') }
-    const { port, controlPort } = this
+    const { port } = this
     const seed = [between, seedAt('seed'), seedAt('later seed')]
     this.machine.write({
-      [`a/${FILE}`]: JSON.stringify({ profile: 'fast', port, controlPort, config, seed }),
+      [`a/${FILE}`]: JSON.stringify({ profile: 'fast', port, config, seed }),
       [`a/${OVERRIDE_FILE}`]: JSON.stringify({
         config: at('override config'),
         seed: seedAt('override seed'),
@@ -306,7 +305,7 @@ class History {
 
 async function runHistory(t: Test, history: readonly Step[]): Promise<number> {
   await using machine = new Machine(t)
-  const model = new History(machine, await freePort(), await freePort())
+  const model = new History(machine, await freePort())
   for (const [number, step] of history.entries()) {
     await model.step(step).catch((error: Error) => {
       throw new Error(`step ${number}: ${error.message} in ${JSON.stringify(history)}`, {

@@ -49,7 +49,7 @@ t.test('a command in a subdirectory leaves the brokers outside the project alone
     exitCode: 1,
     stderr: /this project's broker is not running, so nothing was changed/,
   }
-  for (const line of ['topics purge orders', 'produce orders mine', 'topics create more'])
+  for (const line of ['topics purge orders', 'topics delete orders'])
     t.match(await machine.run('a/src', line), refused, line)
   t.match(await machine.run('a/src', 'records orders'), { exitCode: 0, stdout: /theirs/ })
   t.equal(await onSamePort.topic('orders').count(), 1)

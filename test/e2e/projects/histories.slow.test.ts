@@ -1,6 +1,6 @@
 // @timeout 900
 
-// Generates histories of two repositories and a worktree, and checks the promises of `samsa up` after each step.
+// Generates histories of two repositories, one of them with two worktrees, and checks the promises of `samsa up` after each step.
 import * as fc from 'fast-check'
 import { type Test, t } from '#tap'
 import { freePort } from '../../support/ports.ts'
@@ -21,6 +21,9 @@ const ACTIONS = [
   'archive',
   'archive',
   'confirm',
+  'control',
+  'control',
+  'losePort',
   'parallel',
   'down',
   'downInOtherShell',
@@ -47,7 +50,7 @@ interface Step {
 
 const steps = fc.array<Step>(
   fc.record({
-    project: fc.constantFrom(0, 0, 0, 0, 1, 2),
+    project: fc.constantFrom(0, 0, 0, 1, 2, 2),
     branch: fc.constantFrom(undefined, undefined, undefined, 'keeping', ...BRANCHES),
     edits: fc.subarray([...EDITS], { maxLength: 2 }),
     action: fc.constantFrom(...ACTIONS),
@@ -65,11 +68,19 @@ const step = (action: Step['action'], rest: Partial<Step> = {}): Step => ({
   ...rest,
 })
 
-async function runHistory(t: Test, sharesPort: boolean, history: readonly Step[]): Promise<void> {
+/** The port of the two worktrees: a fixed one, that of the other repository, or `port: 0`. */
+const PORTS = ['own', 'shared', 'free'] as const
+
+async function runHistory(
+  t: Test,
+  ports: (typeof PORTS)[number],
+  history: readonly Step[],
+): Promise<void> {
   await using machine = new Machine(t)
   const port = await freePort()
   machine.defaultPort = await freePort()
-  const world = new World(machine, [sharesPort ? port : await freePort(), port], 'keeping')
+  const first = { own: await freePort(), shared: port, free: 0 }[ports]
+  const world = new World(machine, [first, port], 'keeping')
   // The alias leads to the second project's port.
   machine.write({ 'samsa/brokers.properties': `default=localhost:${port}` })
   // The last steps show the records that a stopped broker has.
@@ -131,25 +142,44 @@ const EXAMPLES: Readonly<Record<string, readonly Step[]>> = {
     step('override'),
     step('produce', { branch: 'fileless' }),
   ],
+  'control commands beside the running worktree': [
+    step('produce'),
+    step('control', { project: 2 }),
+  ],
   'another release': [step('upgrade')],
   'a fresh start of another release': [step('upgrade', { project: 1 }), step('fresh')],
   'a kill after a purge': [step('produce'), step('purge'), step('killBroker')],
 }
 
 for (const [name, history] of Object.entries(EXAMPLES)) {
-  t.test(name, (t) => t.resolves(runHistory(t, false, history)))
+  t.test(name, (t) => t.resolves(runHistory(t, 'own', history)))
 }
+
+t.test('two worktrees with "port: 0" keep their addresses and their records', (t) =>
+  t.resolves(
+    runHistory(t, 'free', [
+      step('up', { project: 2 }),
+      step('produce'),
+      step('produce', { project: 2 }),
+      step('control', { project: 2 }),
+      step('fresh'),
+      step('losePort', { project: 2 }),
+      step('killBroker'),
+      step('control'),
+    ]),
+  ),
+)
 
 t.test('generated histories keep the promises', async (t) => {
   const options = { numRuns: Number(PROJECT_HISTORIES), seed: Number(PROJECT_HISTORIES_SEED) }
-  const histories = await fc.sample(fc.tuple(fc.boolean(), steps), {
+  const histories = await fc.sample(fc.tuple(fc.constantFrom(...PORTS), steps), {
     ...options,
     plugins: [fc.unbiased()] as never[],
   })
   // Each step starts processes, so shrinking would exceed the test's timeout.
-  for (const [index, [sharesPort, history]] of histories.entries()) {
+  for (const [index, [ports, history]] of histories.entries()) {
     await t.test(`history ${index} of seed ${options.seed}`, (t) =>
-      t.resolves(runHistory(t, sharesPort, history), 'the promises hold', { sharesPort, history }),
+      t.resolves(runHistory(t, ports, history), 'the promises hold', { ports, history }),
     )
   }
 })

@@ -48,12 +48,12 @@ t.test("the broker of another file in the directory is not the project's", async
   t.strictSame(machine.brokerProcesses(), remote)
 })
 
-t.test('the suggested override file gives a worktree every port that it needs', async (t) => {
+t.test('the suggested lines give a worktree every port that it needs', async (t) => {
   const [port, docker, registry] = [await freePort(), await freePort(), await freePort()]
   const text = `port: ${port}\ndockerPort: ${docker}\nschemaRegistry: { port: ${registry} }\n${ORDERS}`
   await using machine = new Machine(t, { [A]: text, [`w/${FILE}`]: text })
   for (const line of ['up', 'up', 'status']) t.match(await machine.run('a', line), SILENT, line)
-  const [, content] = /out of git:\n(.*)/s.exec((await machine.run('w', 'up')).stderr)!
+  const [, content] = /set this in \S+:\n(.*)/s.exec((await machine.run('w', 'up')).stderr)!
   machine.write({ [`w/${OVERRIDE_FILE}`]: content! })
   t.match(await machine.run('w', 'up'), { exitCode: 0, stdout: /with samsa.config.override.yaml/ })
   t.has(await machine.run('w', 'topics purge orders'), SILENT)

@@ -255,7 +255,7 @@ t.test('a command names its user if ACLs restrict it', async (t) => {
   t.match(await machine.run('a', health), SILENT)
   t.match(
     (await machine.run('a', `${health} --control-token wrong`)).stderr,
-    /requires a token.*--control-token/,
+    /token is missing or wrong.*--control-token/,
   )
 })
 

@@ -1,4 +1,4 @@
-// The model of a machine with two repositories and a worktree. Each method runs commands, and checks them.
+// The model of a machine with two repositories, one of them with two worktrees. Each method runs commands, and checks them.
 import assert from 'node:assert/strict'
 import { existsSync, readdirSync, rmSync } from 'node:fs'
 import { isDeepStrictEqual } from 'node:util'
@@ -23,8 +23,11 @@ const DAY_MS = 86_400_000
 
 export interface Project {
   readonly name: string
-  /** The port in the project file. */
+  /** The port in the project file, which can be 0. */
   readonly port: number
+  /** The free port that the broker has selected. */
+  selectedPort: number | undefined
+  consoleUrl: string | undefined
   readonly files: Revision
   /** The files and the release with which the running broker started. */
   running: (Revision & { readonly main: string; isRestored?: boolean }) | undefined
@@ -53,6 +56,8 @@ export class World {
     this.projects = Object.entries({ a, b, w: a }).map(([name, port]) => ({
       name,
       port,
+      selectedPort: undefined,
+      consoleUrl: undefined,
       files: { branch, edits: new Set(), ownPort: undefined },
       running: undefined,
       hasData: false,
@@ -99,6 +104,7 @@ export class World {
     assert.equal(result.stderr.includes(CONFIRM), heldTopics.length > 0, result.stderr)
     if (project.files.branch === 'expiring' && project.archived.length > 0)
       assert.match(result.stderr, /deletes no records of .*archive.*log.retention.ms/)
+    await this.#checkAddresses(project)
     if (!isCurrent && project.files.branch !== 'fileless') await this.#compare(project, differences)
   }
 
@@ -196,7 +202,7 @@ export class World {
     return this.up(project, directory)
   }
 
-  /** Gives a checkout its own port, as the error about a port in use advises. */
+  /** Gives a checkout its own fixed port. */
   async override(project: Project, directory: string): Promise<void> {
     project.files.ownPort = await freePort()
     this.machine.write({ [`${project.name}/${OVERRIDE_FILE}`]: `port: ${project.files.ownPort}` })
@@ -249,6 +255,58 @@ export class World {
     assert.doesNotMatch(stderr, /localhost/, 'the guard is silent')
   }
 
+  /** Runs every command of the control API, in a shell that has the variables of another project. */
+  async control(project: Project, directory: string): Promise<void> {
+    const other = this.projects.find((each) => each !== project && each.running)
+    const variables = other ? await this.#variablesOf(other) : {}
+    const run = async (line: string, expected = 0, output = /^/): Promise<string> => {
+      const { exitCode, stdout, stderr } = await this.machine.run(directory, line, variables)
+      assert.equal(exitCode, expected, `${line}: ${stderr}`)
+      assert.match(stdout + stderr, output, line)
+      return stdout
+    }
+    const seed = `seed ${this.machine.path('added.yaml')}`
+    const fault = 'faults add error:Produce:NOT_LEADER_OR_FOLLOWER,topic=none'
+    this.machine.write({ 'added.yaml': 'topics: { added: { records: [{ value: x }] } }' })
+    if (project.running === undefined) {
+      for (const line of ['reset', seed, fault, 'snapshot', 'restart', 'env']) await run(line, 1)
+      return
+    }
+    await Promise.all([
+      ...['health', 'wait ready', 'wait messages between', 'metrics', 'journal', 'clock'].map(
+        (line) => run(line),
+      ),
+      run('clock advance 1s', 1, /not virtual/),
+      run('cluster', 1, /standalone/),
+      run('advertise none'),
+    ])
+    await run(fault)
+    await run('faults', 0, /NOT_LEADER_OR_FOLLOWER/)
+    await run('faults clear')
+    const { id } = JSON.parse(await run('snapshot --json'))
+    await run('reset')
+    assert.doesNotMatch(await run('topics'), /of-the-application/)
+    await run(seed)
+    await run(`snapshot restore ${id}`)
+    await run('restart')
+    project.purged = []
+  }
+
+  /** Gives the remembered port of a stopped broker to another one, which no command may reach. */
+  async losePort(project: Project, directory: string): Promise<void> {
+    const { selectedPort: port, files } = project
+    if (port === undefined || this.#portFor(project, files) !== 0) return
+    await this.down(project, directory)
+    await using other = await startBroker({ port, seed: { topics: { orders: {} } } })
+    for (const line of ['produce orders x', 'topics', 'reset', 'env'])
+      assert.equal((await this.machine.run(directory, line)).exitCode, 1, line)
+    const { stderr } = await this.machine.run(directory, 'up')
+    assert.match(stderr, new RegExp(`its earlier port ${port} is in use.*samsa env`))
+    assert.equal(other.journal.entries().length, 0)
+    this.#started(project, '')
+    project.selectedPort = undefined
+  }
+
   /** Checks that exactly the expected brokers run, and that they have every record. */
   async checkPromises(): Promise<void> {
     for (const project of this.projects) {
@@ -256,6 +314,7 @@ export class World {
       const count = this.machine.brokerProcesses(name).length
       assert.equal(count, running ? 1 : 0, `${name} has ${count} running brokers`)
       if (!running) continue
+      await this.#checkAddresses(project)
       const values = (await this.#valuesOf(project, 'orders')).filter(isFromClient)
       // As on Apache Kafka, a kill before the next checkpoint restores purged records.
       if (project.isKilled && values.length > written.length)
@@ -266,12 +325,29 @@ export class World {
     }
   }
 
+  async #variablesOf({ name }: Project): Promise<Record<string, string>> {
+    return JSON.parse((await this.machine.run(name, 'env --json')).stdout)
+  }
+
+  /** Checks that the free ports are those of the project's earlier starts. */
+  async #checkAddresses(project: Project): Promise<void> {
+    if (this.#portFor(project, project.running!) !== 0) return
+    const [variables, { stdout: url }] = await Promise.all([
+      this.#variablesOf(project),
+      this.machine.run(project.name, 'console --no-browser'),
+    ])
+    const port = Number(variables.KAFKA_BOOTSTRAP_SERVERS!.split(':')[1])
+    project.selectedPort ??= port
+    project.consoleUrl ??= url
+    assert.deepEqual([port, url], [project.selectedPort, project.consoleUrl], 'the addresses stay')
+  }
+
   get #otherShell(): Record<string, string> {
     return { XDG_STATE_HOME: this.machine.path('other-shell') }
   }
 
   #portOf(project: Project): number {
-    return this.#portFor(project, project.running ?? project.files)
+    return this.#portFor(project, project.running ?? project.files) || project.selectedPort!
   }
 
   #portFor({ port }: Project, { branch, ownPort }: Revision): number {
@@ -349,7 +425,7 @@ export class World {
       const owner = isAnyShell
         ? 'in use'
         : `in use by the project in ${this.machine.path(rival.name)}`
-      return mentions(owner, OVERRIDE_FILE)
+      return mentions(owner, '  port: 0')
     }
     assert.equal(exitCode, 0, stderr)
     return false

@@ -86,7 +86,7 @@ t.test('a misspelt setting and an invalid option are errors', async (t) => {
       /^config.num.partition: unknown broker setting; did you mean num.partitions\?$/,
     ],
     [{ schemaRegistry: 'false' }, /^schemaRegistry .*, got "false"$/],
-    [{ controlPort: 1, consolePort: 2 }, /consolePort/],
+    [{ controlToken: 'x', consolePort: false }, /controlPort/],
   ]
   for (const start of [startBroker, startCluster]) {
     for (const [options, message] of refusals)

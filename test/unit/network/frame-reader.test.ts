@@ -63,7 +63,7 @@ t.test('other protocols are distinguished from malformed requests', async (t) =>
       return (error as Error).message
     }
   }
-  t.match(errorOf('GET / HTTP/1.1\r\n'), /^an HTTP request.*--control-port/)
+  t.match(errorOf('GET / HTTP/1.1\r\n'), /^an HTTP request.*control API/)
   t.match(errorOf('PUT /topics HTTP/1.1\r\n'), /^an HTTP request/)
   t.match(errorOf(Buffer.from('16030100f5010000f1', 'hex')), /^a TLS handshake.*PLAINTEXT/)
   t.match(errorOf('SSH-2.0-OpenSSH'), /^Invalid receive \(size = 1397966893,/)

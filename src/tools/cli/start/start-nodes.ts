@@ -297,14 +297,14 @@ export async function startBrokerNode(
 /** Selects the options that both a test broker and a cluster take. */
 function commonOptions(args: StartArguments): BrokerOptions {
   const { controlPort, controlToken, consolePort, schemaRegistryPort } = args
+  // The variable is often shared with clients, and must not replace the random token of an exposed port.
+  const readsVariable = controlPort !== undefined || (consolePort !== false && !args.container)
   const passed = OPTION_NAMES.filter((name) => START_OPTIONS[name].use === 'any')
   return {
     ...Object.fromEntries(passed.map((name) => [name, args[name as keyof StartArguments]])),
     seed: args.seeds,
     ...(schemaRegistryPort !== undefined && { schemaRegistry: { port: schemaRegistryPort } }),
-    ...((controlPort !== undefined || consolePort !== false) && {
-      controlToken: resolveControlToken(controlToken, process.env),
-    }),
+    controlToken: resolveControlToken(controlToken, readsVariable ? process.env : {}),
   }
 }
 

@@ -72,7 +72,7 @@ t.test('a mistake is reported with its file, its line and the nearest key', asyn
     ['users: {}', 'users must have at least one user'],
     ["users:\n  a: ''", 'users.a must have a name without a colon, and a password'],
     ["directory: ''", 'directory must not be empty'],
-    ['controlToken: a', 'controlToken requires controlPort'],
+    ['consolePort: false\ncontrolToken: a', 'controlToken requires the console, or controlPort'],
     ['controlPort: 0\ncontrolToken: a b', 'controlToken must be a string of 1 to 1024'],
     ['zzzzzzzz: 1', 'zzzzzzzz: unknown key; valid keys: profile'],
     ['seed:\n  topics:\n    a: { nullMarker: null }', 'seed.topics.a.nullMarker must be'],
@@ -171,10 +171,7 @@ t.test('the Node API warns about the values that a project file rejects', async 
     [{ journal: { maxEntries: -1 } }, 'journal.maxEntries must be at least 0'],
     [{ journal: false }, 'journal must be an object'],
     [{ port: '0' }, 'port must be an integer'],
-    [
-      { controlPort: 0, consolePort: 1 },
-      'consolePort cannot be used with controlPort, which serves the console',
-    ],
+    [{ controlToken: 'a', consolePort: false }, 'controlToken requires the console'],
   ]
   for (const [options, problem] of cases) {
     await t.rejects(loadProject(projectWith(t, JSON.stringify(options))), {

@@ -25,10 +25,7 @@ export const envCommand: CommandForm = withOptions({
     },
   },
   aliases: { '--format json': '--json' },
-  examples: [
-    ['eval "$(samsa env)"', 'Set the variables in this shell'],
-    ['samsa env --format dotenv > .env.kafka', 'Write them to a file'],
-  ],
+  notes: ['To set the variables in this shell, run: eval "$(samsa env)"'],
   run: async (call) => {
     const format = parseChoice(call, 'format', FORMATS)
     if (format !== undefined && call.has('json'))

@@ -109,7 +109,9 @@ export const START_FLAGS = {
   version: { short: 'v', help: 'Print the version' },
 } satisfies Options
 
-/** The flags in the order of the help. It lists any others after the everyday ones. */
+const LAST_HEADING = 'Other:'
+
+/** The flags in the order of the help. A flag that is missing here is listed among the everyday ones. */
 const HEADINGS: Readonly<Record<string, readonly string[]>> = {
   'Options:': ['port', 'data-dir', 'memory', 'seed', 'schema-registry', 'set', 'background'],
   'Configuration:': [
@@ -133,6 +135,7 @@ const HEADINGS: Readonly<Record<string, readonly string[]>> = {
     'json',
     'exit-with-parent',
   ],
+  [LAST_HEADING]: ['version'],
 }
 
 const GROUPED_FLAGS: Options = Object.fromEntries(
@@ -154,5 +157,5 @@ export const START: CommandDefinition = {
       options: { ...GROUPED_FLAGS, ...START_FLAGS, ...GROUPED_FLAGS },
     },
   ],
-  common: HELP_OPTION,
+  common: { help: { ...HELP_OPTION.help!, heading: LAST_HEADING } },
 }

@@ -251,7 +251,7 @@ t.test('commands control the clock, metrics, the advertised address and restarts
 
 t.test('invalid arguments are rejected', async (t) => {
   const cases: [args: string[], message: RegExp][] = [
-    [['health', '-b', '1'], /no control API specified.*SAMSA_CONTROL_URL/],
+    [['health', '-b', 'a b'], /^a b is neither host:port nor an alias in/],
     [['topics', '--bootstrap', 'a b'], /^a b is neither host:port nor an alias in/],
     [['topics', '--control', '99999'], /^99999 is neither a port nor a URL/],
     [['topics', '--control', 'https://x'], /https:\/\/x is neither a port nor a URL/],

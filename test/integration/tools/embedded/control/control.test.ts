@@ -5,9 +5,14 @@ import { metadataBody } from '../../../../support/broker-fixture.ts'
 import { ControlFixture } from '../../../../support/harness/control/control-fixture.ts'
 import { until } from '../../../../support/until.ts'
 
-t.test('the control API is disabled without a control port', async (t) => {
+t.test('the control API has the port of the console, and is disabled with it', async (t) => {
   const { broker } = await ControlFixture.start(t, { controlPort: undefined as never })
-  t.equal(broker.controlUrl, undefined)
+  t.equal(`${broker.controlUrl}/console/`, broker.consoleUrl)
+  const closed = await ControlFixture.start(t, {
+    controlPort: undefined as never,
+    consolePort: false,
+  })
+  t.equal(closed.broker.controlUrl, undefined)
 })
 
 t.test('health, and a failed broker', async (t) => {

@@ -55,7 +55,7 @@ t.test('the console of a secured broker requires a token', async (t) => {
   const open = await startBroker()
   t.teardown(() => open.close())
   t.match(open.consoleUrl, /^http:\/\/127\.0\.0\.1:\d+\/console\/$/)
-  t.equal(open.controlUrl, undefined)
+  t.equal(open.controlToken, undefined)
   const secured = await startBroker({ users: { alice: 'secret' } })
   t.teardown(() => secured.close())
   const url = new URL(secured.consoleUrl!)
@@ -63,7 +63,7 @@ t.test('the console of a secured broker requires a token', async (t) => {
   t.equal((await fetch(new URL('/console/', url))).status, 401)
   t.equal((await fetch(new URL('/reset', url), { method: 'POST' })).status, 401)
   t.equal((await fetch(url)).status, 200)
-  t.equal(secured.controlToken, undefined, 'it has no control API')
+  t.equal(secured.controlToken, url.searchParams.get('token'))
 })
 
 const SECURITY = {

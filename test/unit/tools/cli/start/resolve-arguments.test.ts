@@ -38,7 +38,7 @@ t.test('flags and variables override the project file', async (t) => {
     ['tls: { hosts: [a] }', '--tls-host b', 'tlsHosts', ['b']],
     ['failOnWarnings: true', '', 'failOnWarnings', true],
     ['failOnWarnings: true, brokers: 2', '--processes', 'failOnWarnings', undefined],
-    ['consolePort: 1', '--control-port 2', 'consolePort', undefined],
+    ['consolePort: 1', '--control-port 2', 'consolePort', 1],
     ['consolePort: false', '--control-port 2', 'consolePort', false],
     ['consolePort: false', '--console-port 2', 'consolePort', 2],
     ['schemaRegistry: true', '', 'schemaRegistryPort', 8081],
@@ -53,6 +53,10 @@ t.test('flags and variables override the project file', async (t) => {
       undefined,
       { SAMSA_CONTROL_TOKEN: 'b' },
     ],
+    ['consolePort: 1', '--control-port 2 --container', 'consolePort', undefined],
+    ['port: 0', '--container', 'port', undefined],
+    ['port: 0, schemaRegistry: true', '', 'schemaRegistryPort', 0],
+    ['port: 0, schemaRegistry: true', '--container', 'schemaRegistryPort', 8081],
     ['asVersion: 3.7', '', 'asVersion', '3.7', { SAMSA_AS_VERSION: '3.8' }],
     ['asVersion: 3.7', '--container', 'asVersion', undefined, { SAMSA_AS_VERSION: '3.8' }],
   ]
@@ -66,7 +70,7 @@ t.test('combinations are checked after the merge', async (t) => {
     ['brokers: 2', '--host h', /^--brokers cannot be used with --host .*also sets options/],
     ['brokers: 2', '--port 65535', /^--brokers 2: not enough ports/],
     ['brokers: 2, acls: []', '--processes', /^--processes cannot be used with the key acls/],
-    ['controlPort: 1', '--console-port 2', /^--console-port cannot be used with --control-port/],
+    ['controlToken: a', '--no-console', /^--control-token requires the console, or --control-port/],
     ['controlPort: 1', '--port 1', /^--port and --control-port both use port 1/],
   ] as const) {
     await t.rejects(resolve(t, yaml, flags), { name: 'UsageError', message })

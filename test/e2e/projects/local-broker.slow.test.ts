@@ -1,0 +1,249 @@
+// @timeout 600
+
+// A developer's broker: its one HTTP server, its remembered ports and its variables.
+import { spawnSync } from 'node:child_process'
+import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { Kafka, logLevel } from 'kafkajs'
+import { t } from '#tap'
+import { startBroker } from '../../../src/index.ts'
+import { shellQuote } from '../../../src/util/shell-quote.ts'
+import { skipOnWindows, skipUnlessLinux } from '../../support/platform.ts'
+import { freePort, freePorts } from '../../support/ports.ts'
+import { until } from '../../support/until.ts'
+import { FILE, Machine } from './machine.ts'
+
+const A = `a/${FILE}`
+const SILENT = { exitCode: 0, stderr: '' }
+const ORDERS = 'seed: { topics: { orders: { records: [{ value: tea }] } } }'
+
+const json = async (machine: Machine, directory: string, line: string) =>
+  JSON.parse((await machine.run(directory, `${line} --json`)).stdout)
+
+/** Returns every port of a directory's broker. */
+async function portsOf(machine: Machine, directory: string): Promise<number[]> {
+  const { brokers } = await json(machine, directory, 'status')
+  const { addresses, controlUrl, schemaRegistryUrl, dockerPort } = brokers.find(
+    (each: { workingDirectory: string }) => each.workingDirectory === machine.path(directory),
+  )
+  const text = `${addresses} ${controlUrl} ${schemaRegistryUrl} :${dockerPort}`
+  return [...text.matchAll(/:(\d+)/g)].map(([, port]) => Number(port))
+}
+
+for (const [keys, count] of [
+  ['dockerPort: 0', 4],
+  ['brokers: 3', 5],
+] as const) {
+  t.test(`with ${keys}, the ports stay, and a copy gets its own`, async (t) => {
+    await using machine = new Machine(t, { [A]: `port: 0\nschemaRegistry: true\n${keys}` })
+    t.match(await machine.run('a', 'up'), SILENT)
+    const ports = await portsOf(machine, 'a')
+    t.equal(new Set(ports).size, count)
+    await machine.run('a', 'down')
+    const filter = (path: string) => !path.endsWith('.sock')
+    cpSync(machine.path('a'), machine.path('copy'), { recursive: true, filter })
+    t.match(await machine.run('copy', 'up'), SILENT)
+    t.equal(new Set([...ports, ...(await portsOf(machine, 'copy'))]).size, 2 * count)
+    for (const line of ['up', 'up --fresh']) {
+      t.match(await machine.run('a', line), SILENT, line)
+      t.strictSame(await portsOf(machine, 'a'), ports, line)
+    }
+  })
+}
+
+t.test(
+  'brokers in separate processes keep their ports, and a damaged file costs only those',
+  async (t) => {
+    await using machine = new Machine(t, { 'a/x': '' })
+    const start = async (): Promise<string> => {
+      const line = 'start --background --port 0 --brokers 2 --processes'
+      const { bootstrapServers } = await json(machine, 'a', line)
+      await machine.run('a', 'stop')
+      return bootstrapServers
+    }
+    const first = await start()
+    t.equal(await start(), first)
+    machine.write({ 'a/samsa-cluster/.samsa-ports': '{"directory' })
+    t.match(await start(), /^localhost:\d+,localhost:\d+$/)
+  },
+)
+
+t.test('a fixed port is not remembered, and its error names the line', async (t) => {
+  const port = await freePort()
+  await using machine = new Machine(t, { [A]: `port: ${port}`, [`w/${FILE}`]: `port: ${port}` })
+  await machine.run('a', 'up')
+  for (const line of ['up', 'start'])
+    t.match(await machine.run('w', line), { exitCode: 1, stderr: /config\.yaml:\n {2}port: 0\n$/ })
+  machine.write({ [A]: 'port: 0' })
+  t.not((await json(machine, 'a', 'up')).addresses, `localhost:${port}`)
+})
+
+t.test('a fresh cluster at a remembered port does not repeat the producer ids', async (t) => {
+  await using machine = new Machine(t, { [A]: 'port: 0' })
+  const producerId = async (line: string): Promise<string> => {
+    for (const each of [line, 'health', 'produce orders x']) await machine.run('a', each)
+    const { stdout } = await machine.run('a', 'journal --api InitProducerId --json')
+    return [...stdout.matchAll(/"producerId":"?(\d+)/g)].at(-1)![1]!
+  }
+  const ids = [
+    await producerId('up'),
+    await producerId('up --fresh'),
+    await producerId('up --fresh'),
+  ]
+  t.equal(new Set(ids).size, 3, ids.join())
+})
+
+t.test('two fixed ports reach one server, with its protections', async (t) => {
+  const [control, page] = await freePorts(2)
+  const text = `port: 0\ncontrolPort: ${control}\nconsolePort: ${page}\nusers: { ada: x }`
+  await using machine = new Machine(t, { [A]: text })
+  await machine.run('a', 'up')
+  t.match(await machine.run('a', `snapshot --control ${control}`), SILENT)
+  t.equal((await json(machine, 'a', `snapshot list --control ${page}`)).snapshots.length, 1)
+  for (const port of [control, page])
+    t.equal((await fetch(`http://127.0.0.1:${port}/health`)).status, 401)
+  t.notMatch((await machine.run('a', 'status --json')).stdout, /token|password/i)
+})
+
+t.test('without a console, there is no control API', async (t) => {
+  await using machine = new Machine(t, { [A]: 'port: 0\nconsolePort: false' })
+  await machine.run('a', 'up')
+  t.match(await machine.run('a', 'reset'), { exitCode: 1, stderr: /no control API.*--no-console/ })
+})
+
+t.test('wait ready waits for the start of the project', async (t) => {
+  await using machine = new Machine(t, { [A]: 'port: 0' })
+  const waiting = machine.run('a', 'wait ready')
+  t.equal((await machine.run('a', 'wait ready --timeout 200ms')).exitCode, 1)
+  await machine.run('a', 'up')
+  t.match(await waiting, { ...SILENT, stdout: /^ok/ })
+})
+
+t.test(
+  'waits and a reset work for a consumer that is older than the first use of the API',
+  async (t) => {
+    await using machine = new Machine(t, { [A]: `profile: fast\nport: 0\n${ORDERS}` })
+    const { addresses } = await json(machine, 'a', 'up')
+    const kafka = new Kafka({ brokers: [addresses], logLevel: logLevel.NOTHING })
+    const consumer = kafka.consumer({ groupId: 'kitchen', maxWaitTimeInMs: 200 })
+    const received: string[] = []
+    try {
+      await consumer.subscribe({ topic: 'orders', fromBeginning: true })
+      await consumer.run({
+        eachMessage: async ({ message }) => void received.push(`${message.value}`),
+      })
+      await machine.run('a', 'produce orders cake')
+      await until(() => received.length === 2, 'both records')
+      for (const line of [
+        'wait processed kitchen orders',
+        'wait assignment kitchen',
+        'wait idle',
+        'produce orders pie',
+        'wait processed kitchen orders',
+      ])
+        t.match(await machine.run('a', line), SILENT, line)
+      t.strictSame(received, ['tea', 'cake', 'pie'])
+      t.equal((await machine.run('a', 'reset')).exitCode, 0)
+      await t.resolves(until(() => received[3] === 'tea', 'the seed'))
+    } finally {
+      await consumer.disconnect()
+    }
+  },
+)
+
+t.test(
+  'on a terminal, a reset asks only before it deletes own records',
+  skipUnlessLinux('needs script'),
+  async (t) => {
+    await using machine = new Machine(t, { [A]: `port: 0\n${ORDERS}` })
+    const samsa = [process.execPath, machine.main].map(shellQuote).join(' ')
+    const onTerminal = (line: string, input = '') =>
+      spawnSync('script', ['-qec', line, '/dev/null'], {
+        cwd: machine.path('a'),
+        env: { ...process.env, ...machine.environment },
+        input,
+        encoding: 'utf8',
+      })
+    const records = async () => (await machine.run('a', 'records orders')).stdout
+    const unasked = { status: 0, stdout: /^(?!.*Continue)/s }
+    await machine.run('a', 'up')
+    t.match(onTerminal(`${samsa} reset`), unasked)
+    await machine.run('a', 'produce orders cake')
+    t.match(onTerminal(`${samsa} reset`, '\n'), {
+      status: 1,
+      stdout: /records of orders .*\[y\/N\]/,
+    })
+    machine.write({ [A]: `port: 0\n${ORDERS.replace('}]', '}, { value: pie }]')}` })
+    await machine.run('a', 'up')
+    t.equal(onTerminal(`${samsa} reset`, 'n\n').status, 1, 'the seed has as many records')
+    t.match(await records(), /cake/)
+    t.equal(onTerminal(`${samsa} reset`, 'y\n').status, 0)
+    t.notMatch(await records(), /cake/)
+    await machine.run('a', 'produce orders cake')
+    t.match(onTerminal(`${samsa} reset --yes`), unasked)
+    const inTest = shellQuote(`${samsa} produce orders cake && ${samsa} reset`)
+    t.match(onTerminal(`${samsa} exec -- sh -c ${inTest}`), unasked)
+  },
+)
+
+t.test('env prints the variables of exec, as text', skipOnWindows('needs a shell'), async (t) => {
+  const password = 'a $(touch x) `touch x` "b" #c\\n\nd '
+  const name = 'a $(touch x) #`b`'
+  const text = JSON.stringify({
+    port: 0,
+    tls: true,
+    schemaRegistry: true,
+    users: { ada: password },
+  })
+  await using machine = new Machine(t, {
+    [`${name}/${FILE}`]: text,
+    'print.js': 'console.log(JSON.stringify(process.env))',
+  })
+  await machine.run(name, 'up')
+  const expected = await json(machine, name, 'env')
+  t.equal(expected.KAFKA_SASL_PASSWORD, password)
+  t.equal(expected.KAFKA_SSL_CA_LOCATION, machine.path(`${name}/samsa-data/ca.pem`))
+  const print = machine.path('print.js')
+  const read = (command: string, ...args: string[]) =>
+    JSON.parse(spawnSync(command, args, { cwd: machine.root, encoding: 'utf8' }).stdout)
+  const script = (await machine.run(name, 'env')).stdout
+  t.has(read('bash', '-c', 'eval "$1"; "$2" "$3"', '-', script, process.execPath, print), expected)
+  writeFileSync(machine.path('.env'), (await machine.run(name, 'env --format dotenv')).stdout)
+  t.has(read(process.execPath, '--env-file=.env', print), expected)
+  const inExec = JSON.parse(
+    (await machine.run(name, `exec -- ${process.execPath} ${print}`)).stdout,
+  )
+  const forClients = Object.keys(inExec).filter(
+    (key) => /^(KAFKA_|SPRING_|SCHEMA_|KCAT_|SAMSA_CLIENT)/.test(key) && !(key in process.env),
+  )
+  t.strictSame(Object.keys(expected).sort(), forClients.sort())
+})
+
+t.test('data with generated credentials is not served without its project file', async (t) => {
+  await using machine = new Machine(t, { [A]: `port: 0\nusers: { ada: x }\n${ORDERS}` })
+  machine.defaultPort = await freePort()
+  await machine.run('a', 'up')
+  const text = readFileSync(machine.path(A), 'utf8')
+  rmSync(machine.path(A))
+  const refused = { exitCode: 1, stderr: /generated credentials.*samsa.config.yaml is missing/ }
+  t.match(await machine.run('a', 'up'), refused)
+  t.equal(machine.brokerProcesses().length, 1, 'the secured broker keeps running')
+  await machine.run('a', 'down')
+  for (const line of ['up', 'up --accept-data-loss', 'start'])
+    t.match(await machine.run('a', line), refused, line)
+  machine.write({ [A]: text })
+  t.match(await machine.run('a', 'up'), SILENT)
+  rmSync(machine.path(A))
+  t.equal((await machine.run('a', 'up --fresh')).exitCode, 0)
+})
+
+t.test("another broker on a stopped project's port accepts writes, but no deletion", async (t) => {
+  const port = await freePort()
+  await using machine = new Machine(t, { [A]: `port: ${port}` })
+  for (const line of ['up', 'down']) await machine.run('a', line)
+  await using compose = await startBroker({ port })
+  for (const line of ['topics create orders', 'produce orders x'])
+    t.match(await machine.run('a', line), SILENT, line)
+  for (const line of ['topics delete orders', 'reset'])
+    t.equal((await machine.run('a', line)).exitCode, 1, line)
+  t.strictSame(compose.topics(), ['orders'])
+})
