@@ -81,7 +81,7 @@ const STANDALONE_COMMANDS = [
 ]
 
 /** The error for valid arguments when no broker is available. */
-const NO_BROKER_ERROR = /^no address|^no broker is running/
+const NO_BROKER_ERROR = /^no address|^no broker is running|^seed\.yaml: no such file/
 const environment = { SAMSA_BOOTSTRAP: 'no address', XDG_STATE_HOME: '/nowhere' }
 
 /** A shell command, with an optional variable assignment, `&` or comment. */

@@ -23,7 +23,7 @@ const UNAUTHORIZED: HttpResponse = {
       code: 'UNAUTHORIZED',
       message:
         `The control API token is missing or wrong. Set ${CONTROL_TOKEN_VARIABLE} or --control-token, ` +
-        'or send the header Authorization: Bearer TOKEN',
+        "or send the header Authorization: Bearer TOKEN. The token in the console's URL also works",
     },
   }),
 }

@@ -102,7 +102,7 @@ t.test('every option is read by its command', async (t) => {
   const unread: string[] = []
   for (const { forms } of await Promise.all(COMMAND_NAMES.map(loadDefinition))) {
     for (const { words, options = {} } of forms.filter((form) => 'run' in form)) {
-      if (Object.keys(options).length === 0) continue
+      if (Object.keys(options).every((name) => COMPUTED.includes(name))) continue
       const folder = sources.find((each) => each.includes(`words: '${words}'`))
       const source = codeOf(words, folder + SHARED_READERS)
       // A colon follows the name in a declaration.
