@@ -3,7 +3,7 @@
 // Runtimes load `index.cjs` for both `import` and `require`, because default Jest cannot require an ES module. Only
 // bundlers select `index.js`, because CommonJS cannot require Node's modules in an ESM bundle.
 import { isAscii } from 'node:buffer'
-import { mkdirSync, writeFileSync } from 'node:fs'
+import { cpSync, mkdirSync, writeFileSync } from 'node:fs'
 import { basename, join, relative } from 'node:path'
 import {
   type BuildOptions,
@@ -17,7 +17,7 @@ import {
 import type { CommonOptions } from './common-options.ts'
 import { ENTRY_TARGET, NODE_TARGET } from './node-version.mjs'
 
-const ENTRY = 'src/index.ts'
+const ENTRY = 'scripts/build/library-entry.ts'
 /** A module that identifies the core chunk. */
 const CORE_MODULE = 'src/tools/library/start.ts'
 
@@ -110,7 +110,7 @@ async function writeChunk({ path, text }: OutputFile): Promise<void> {
   writeFileSync(`${path}.map`, map)
 }
 
-/** Writes the `ChunkManifest`, and returns the names that the library exports. */
+/** Writes the `ChunkManifest`, and returns the names of the public API. */
 function writeManifest({ outputs }: Metafile, file: string): string[] {
   const chunks = Object.entries(outputs).map(([path, output]) => ({ path, ...output }))
   const entry = chunks.find(({ entryPoint }) => entryPoint === ENTRY)
@@ -128,7 +128,7 @@ function writeManifest({ outputs }: Metafile, file: string): string[] {
     '}\n',
   ]
   writeFileSync(file, lines.join('\n'))
-  return entry.exports
+  return entry.exports.filter((name) => name !== 'runners')
 }
 
 const buildEntryPoint = (common: CommonOptions, names: readonly string[], options: BuildOptions) =>
@@ -151,7 +151,7 @@ const buildEntryPoint = (common: CommonOptions, names: readonly string[], option
   })
 
 /**
- * Builds `index.js`, `index.cjs` and `lib/` into `folder`.
+ * Builds `index.js`, `index.cjs`, `lib/` and the runners' entry points into `folder`.
  *
  * @returns esbuild's result for the chunks
  */
@@ -168,5 +168,6 @@ export async function buildLibrary(
     buildEntryPoint(common, names, { format: 'esm', outfile: join(folder, 'index.js') }),
     buildEntryPoint(common, names, { format: 'cjs', outfile: join(folder, 'index.cjs') }),
   ])
+  cpSync(join(import.meta.dirname, 'runners'), folder, { recursive: true })
   return result
 }

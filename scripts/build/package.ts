@@ -45,6 +45,7 @@ function buildTypes(root: string, dist: string): void {
     writeFileSync(join(dist, 'types', file), text.replace(RELATIVE_IMPORT, '$1$2.js'))
   }
   visit('index.d.ts')
+  visit('tools/library/runners/use-broker.d.ts')
   writeFileSync(join(dist, 'types/package.json'), '{ "type": "commonjs" }\n')
   rmSync(emitted, { recursive: true })
 }

@@ -2,6 +2,11 @@ import fs from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 
+/** Creates a new empty directory that only its owner can read. */
+export function createTemporaryDirectory(prefix: string): { path: string; remove(): void } {
+  return fs.mkdtempDisposableSync(join(tmpdir(), prefix))
+}
+
 /** Runs `use` with a new empty directory, and then deletes the directory. */
 export async function withTemporaryDirectory<T>(
   prefix: string,

@@ -33,6 +33,12 @@ interface StartedBrokers {
 type Start = (options?: object) => Promise<StartedBrokers>
 type Library = Record<'startBroker' | 'startCluster', Start>
 
+/** The chunk of {@link ChunkManifest.entry}. */
+interface Entry extends Library {
+  /** Returns the functions behind the entry points of the test runners. */
+  readonly runners: (onStart: (brokers: StartedBrokers) => void) => object
+}
+
 /** Whether a test runner such as Jest has loaded this module into its own `vm` context. */
 const isSandboxed = nodeGlobal !== globalThis
 
@@ -135,14 +141,16 @@ class ChunkLoader {
  */
 export function loadLibrary(manifest: ChunkManifest, base: string): Library {
   const loader = new ChunkLoader(manifest, base)
-  const library = loader.require(manifest.entry) as Library
+  const { runners, ...library } = loader.require(manifest.entry) as Entry
   const afterStart = (brokers: StartedBrokers): StartedBrokers => {
     brokers.whenWarm(() => loader.saveCompileCache())
     return brokers
   }
+  const startBroker: Start = async (options) => afterStart(await library.startBroker(options))
   return {
     ...library,
-    startBroker: async (options) => afterStart(await library.startBroker(options)),
+    // The runners' entry points need this instance of the library, but are no part of its exports.
+    startBroker: Object.assign(startBroker, { [Symbol.for('samsa.runners')]: runners(afterStart) }),
     startCluster: async (options) => afterStart(await library.startCluster(options)),
   }
 }

@@ -5,7 +5,7 @@ import { configTexts } from '../admin/config-texts.ts'
 import { IsolatedBrokers, isolatedOptions } from './api/isolated-brokers.ts'
 import type { RunningBroker } from './api/running-broker.ts'
 import type { ConsoleLoader, ControlContext } from './control/context.ts'
-import { EmbeddedKafka, seedsOf } from './embedded-kafka.ts'
+import { EmbeddedKafka, type Placement, seedsOf } from './embedded-kafka.ts'
 import type { BrokerNode } from './nodes/broker-node.ts'
 import { BrokerParts, type CliNodeOptions, memoryNodeOptions } from './nodes/broker-parts.ts'
 import { BrokerSecurity } from './nodes/security/broker-security.ts'
@@ -36,13 +36,14 @@ export class EmbeddedBroker extends EmbeddedKafka implements RunningBroker {
     given: BrokerOptions,
     loadConsole: ConsoleLoader,
     setting?: CliNodeOptions,
+    placement?: Placement,
   ): Promise<EmbeddedBroker> {
     checkOptions(given)
     const seeds = await Promise.all(seedsOf(given).map(loadSeed))
     // The command has chosen the registry's port itself.
     const options = withDefaultLogger(setting ? given : withCloneRegistry(given, seeds))
     if (setting?.declaredTopics) seeds.unshift(setting.declaredTopics)
-    const security = setting?.security ?? (await BrokerSecurity.create(options))
+    const security = (setting ?? placement)?.security ?? (await BrokerSecurity.create(options))
     const parts = BrokerParts.create(options, setting, security)
     parts.instruments.begin(options, setting)
     if (seeds.length > 0) parts.node.holdClients()

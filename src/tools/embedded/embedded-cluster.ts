@@ -11,7 +11,7 @@ import { WaitTimeoutError } from './checks/errors.ts'
 import { ClusterParts } from './cluster/cluster-parts.ts'
 import { type ExtraListener, machineOf } from './cluster/cluster-settings.ts'
 import type { ConsoleLoader, ControlContext } from './control/context.ts'
-import { EmbeddedKafka, seedsOf } from './embedded-kafka.ts'
+import { EmbeddedKafka, type Placement, seedsOf } from './embedded-kafka.ts'
 import type { FaultSpec } from './faults/fault-spec.ts'
 import type { BrokerNode } from './nodes/broker-node.ts'
 import { BrokerSecurity } from './nodes/security/broker-security.ts'
@@ -56,17 +56,18 @@ export class EmbeddedCluster extends EmbeddedKafka implements RunningCluster {
     given: ClusterOptions,
     loadConsole: ConsoleLoader,
     setting?: CliClusterOptions,
+    placement?: Placement,
   ): Promise<EmbeddedCluster> {
     checkClusterOptions(given)
     const seeds = await Promise.all(seedsOf(given).map(loadSeed))
     // The command has chosen the registry's port itself.
     const options = withDefaultLogger(setting ? given : withCloneRegistry(given, seeds))
-    const security = setting?.security ?? (await BrokerSecurity.create(options))
+    const security = (setting ?? placement)?.security ?? (await BrokerSecurity.create(options))
     const parts = new ClusterParts(
       options,
       security,
       setting?.clusterId,
-      setting?.ports,
+      (setting ?? placement)?.ports,
       setting?.extraListener,
       setting === undefined && options.directory !== undefined
         ? new CleanupHold()

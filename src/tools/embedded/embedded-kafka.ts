@@ -95,6 +95,13 @@ export interface TestParts extends Instrumented {
   stop(): Promise<void>
 }
 
+/** The certificates and ports that consecutive brokers of `useBroker` have in common. */
+export interface Placement {
+  readonly security: BrokerSecurity
+  /** The port of each broker of a cluster. */
+  readonly ports: readonly number[] | undefined
+}
+
 /** The test API that a standalone broker and a cluster share. */
 export abstract class EmbeddedKafka implements RunningBrokers {
   readonly clients: ClientOptions = clientOptions(

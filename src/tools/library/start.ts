@@ -7,11 +7,13 @@ import type { RunningBroker } from '../embedded/api/running-broker.ts'
 import type { RunningCluster } from '../embedded/api/running-cluster.ts'
 import { EmbeddedBroker } from '../embedded/embedded-broker.ts'
 import { EmbeddedCluster } from '../embedded/embedded-cluster.ts'
+import type { Placement } from '../embedded/embedded-kafka.ts'
 import { checkClusterOptions, checkOptions } from '../embedded/options/check-options.ts'
 import { refuseMisspeltSetting } from '../embedded/options/setting-names.ts'
 import type { BrokerOptions, ClusterOptions } from '../embedded/options/start-options.ts'
 import { isUnused, protectDirectory } from '../embedded/seed/data-protection.ts'
 import { joinExploration } from '../explore/trial/join.ts'
+import { isCluster } from './fixture/options.ts'
 import { withProject } from './project-options.ts'
 
 /**
@@ -46,6 +48,23 @@ export async function startCluster(options: ClusterOptions = {}): Promise<Runnin
   checkClusterOptions(options)
   useRealTimers()
   return startInProcess(options, 'cluster', (all) => EmbeddedCluster.start(all, loadConsole))
+}
+
+/**
+ * Starts the broker or the cluster that the options of `useBroker` and their project file describe.
+ * @param place receives the options with those of the project file
+ */
+export function startForFixture(
+  given: ClusterOptions,
+  place: (options: ClusterOptions) => Promise<Placement & { readonly options: ClusterOptions }>,
+): Promise<EmbeddedBroker | EmbeddedCluster> {
+  return startInProcess(given, 'cluster', async (all) => {
+    const { options, ...placement } = await place(all)
+    const warning = useRealTimers(isCluster(options))
+    if (warning !== undefined) warnProcess(warning)
+    const kind = isCluster(options) ? EmbeddedCluster : EmbeddedBroker
+    return kind.start(options, loadConsole, undefined, placement)
+  })
 }
 
 async function startInProcess<T extends EmbeddedBroker | EmbeddedCluster>(

@@ -20,11 +20,5 @@ export function watchClients(brokers: EmbeddedBroker | EmbeddedCluster): () => b
     listen(copy)
     return onStart(copy)
   }
-  // Only the histories have the connections that were refused before a request.
-  const hasConnection = (): boolean =>
-    brokers.parts.instruments
-      .histories()
-      .flatMap(({ connections }) => connections)
-      .some(({ clientId }) => !isBrokerClientId(clientId))
-  return () => hasRequest || hasConnection()
+  return () => hasRequest || brokers.parts.instruments.hasClientConnection
 }

@@ -3,6 +3,7 @@ import type { HttpRequest, HttpResponse } from '../../../env/net/http.ts'
 import { EventLoopDelay } from '../../../env/time/event-loop-delay.ts'
 import type { TopicImage } from '../../../metadata/topic.ts'
 import type { RequestInterceptor } from '../../../network/interceptor.ts'
+import { isBrokerClientId } from '../../capture/inter-broker.ts'
 import { Recording } from '../../capture/recording.ts'
 import type { ClientHistory } from '../../diagnostics/history/client-history.ts'
 import { RequestJournal } from '../../diagnostics/journal.ts'
@@ -184,6 +185,12 @@ export class Instruments implements NodeInstruments {
 
   readonly histories = (): readonly ClientHistory[] =>
     this.instrumented.nodes.map(({ history }) => history)
+
+  /** Whether the histories have a Kafka client's connection, also one that was refused before a request. */
+  get hasClientConnection(): boolean {
+    const connections = this.histories().flatMap((history) => history.connections)
+    return connections.some(({ clientId }) => !isBrokerClientId(clientId))
+  }
 
   /** Records the permissions that an isolated broker's clients need with those of these brokers. */
   adoptAccessOf(copy: Instruments): void {

@@ -1,28 +1,59 @@
-/** The brokers and resources of one run of a user's command. */
-export interface TestRun {
+import type { WrittenLogin } from '../../embedded/nodes/security/client-files.ts'
+
+/** Environment variables. Undefined removes an inherited value, which can belong to another broker. */
+export type Variables = Readonly<Record<string, string | undefined>>
+
+/** How an application connects. */
+export interface ClientAddresses {
   readonly bootstrapServers: string
-  readonly controlUrl: string | undefined
-  readonly controlToken: string | undefined
   readonly schemaRegistryUrl: string | undefined
+  /** The first user's settings, if the brokers have TLS or users. */
+  readonly login?: WrittenLogin | undefined
+}
+
+/** How a test and its application connect. */
+export interface TestAddresses extends ClientAddresses {
+  readonly controlUrl?: string | undefined
+  readonly controlToken?: string | undefined
+}
+
+/** The brokers and resources of one run of a user's command. */
+export interface TestRun extends TestAddresses {
   readonly directory: string
   readonly suggestedTimeoutMs: number
 }
 
-/** Returns the variables in which an application finds the brokers. */
-export const addressVariables = (
-  run: Pick<TestRun, 'bootstrapServers' | 'schemaRegistryUrl'>,
-): Record<string, string | undefined> => ({
-  KAFKA_BOOTSTRAP_SERVERS: run.bootstrapServers,
-  SPRING_KAFKA_BOOTSTRAP_SERVERS: run.bootstrapServers,
-  SCHEMA_REGISTRY_URL: run.schemaRegistryUrl,
+/** Returns the variables of an application, which `samsa env` prints. */
+export function clientVariables(addresses: ClientAddresses): Variables {
+  const { bootstrapServers, schemaRegistryUrl, login } = addresses
+  const settings = login?.settings ?? new Map<string, string>()
+  return {
+    KAFKA_BOOTSTRAP_SERVERS: bootstrapServers,
+    SPRING_KAFKA_BOOTSTRAP_SERVERS: bootstrapServers,
+    SCHEMA_REGISTRY_URL: schemaRegistryUrl,
+    KAFKA_SECURITY_PROTOCOL: settings.get('security.protocol')?.toUpperCase(),
+    KAFKA_SASL_MECHANISM: settings.get('sasl.mechanism'),
+    KAFKA_SASL_USERNAME: settings.get('sasl.username'),
+    KAFKA_SASL_PASSWORD: settings.get('sasl.password'),
+    KAFKA_SSL_CA_LOCATION: settings.get('ssl.ca.location'),
+    KAFKA_SSL_CERTIFICATE_LOCATION: settings.get('ssl.certificate.location'),
+    KAFKA_SSL_KEY_LOCATION: settings.get('ssl.key.location'),
+    KCAT_CONFIG: login?.files.kcat,
+    SAMSA_CLIENT_PROPERTIES: login?.files.properties,
+  }
+}
+
+/** Returns the variables that `useBroker` sets. They also direct samsa's commands to the brokers. */
+export const brokerVariables = (addresses: TestAddresses): Variables => ({
+  ...clientVariables(addresses),
+  SAMSA_BOOTSTRAP: addresses.bootstrapServers,
+  SAMSA_CONTROL_URL: addresses.controlUrl,
+  SAMSA_CONTROL_TOKEN: addresses.controlToken,
 })
 
-/** Returns the variables that `samsa explore` and `samsa exec` set. Undefined removes an inherited value. */
-export const testVariables = (run: TestRun): Record<string, string | undefined> => ({
-  ...addressVariables(run),
-  SAMSA_BOOTSTRAP: run.bootstrapServers,
-  SAMSA_CONTROL_URL: run.controlUrl,
-  SAMSA_CONTROL_TOKEN: run.controlToken,
+/** Returns the variables that `samsa explore` and `samsa exec` set. */
+export const testVariables = (run: TestRun): Variables => ({
+  ...brokerVariables(run),
   SAMSA_EXPLORE_TIMEOUT_MS: `${run.suggestedTimeoutMs}`,
   SAMSA_RUN_DIR: run.directory,
 })

@@ -1,0 +1,103 @@
+import type { Brokers } from '../fixture/fixture.ts'
+import { Fixtures, type RunnerExports, throwAll } from '../fixture/fixtures.ts'
+import type { FixtureOptions } from '../fixture/options.ts'
+
+interface Context {
+  readonly fullName: string
+}
+
+interface TestContext extends Context {
+  readonly passed: boolean
+  readonly error: { readonly cause?: unknown } | null
+  readonly signal: AbortSignal
+  diagnostic(message: string): void
+  after(hook: () => Promise<void>): void
+}
+
+/** The parts of `node:test` that samsa uses. */
+export interface NodeTest {
+  before(hook: () => Promise<void>): void
+  after(hook: () => Promise<void>): void
+  beforeEach(hook: (test: TestContext) => Promise<void>): void
+  afterEach(hook: (test: TestContext) => Promise<void>): void
+  getTestContext(): Context | undefined
+}
+
+/** The function of `node:diagnostics_channel`. */
+export type Subscribe = (channel: string, listener: (message: { type: string }) => void) => void
+
+const isIn = (outer: Context, inner: Context): boolean =>
+  inner.fullName.startsWith(`${outer.fullName} > `)
+
+/** Returns the exports of `samsa/node-test`. This runner has no default timeout, and hides a configured one. */
+export function connectNodeTest(
+  onStart: (brokers: Brokers) => void,
+  runner: NodeTest,
+  subscribe: Subscribe,
+): RunnerExports {
+  const fixtures: Fixtures<TestContext> = new Fixtures({
+    onStart,
+    callingTest: () => ownerOf(runner.getTestContext()),
+  })
+  const ended = new WeakSet<TestContext>()
+
+  /** Returns the running test whose brokers a test or a subtest uses. */
+  function ownerOf(context: Context | undefined): TestContext | undefined {
+    if (context === undefined) return undefined
+    const tests = [...fixtures.running.keys()]
+    return tests.find((test) => test === context) ?? tests.find((test) => isIn(test, context))
+  }
+
+  /** Closes the brokers of finished tests. The runner skips a test's remaining hooks after one has failed. */
+  async function closeFinished(): Promise<void> {
+    for (const test of fixtures.running.keys()) {
+      if (test.signal.aborted) await fixtures.close(test, false)
+    }
+  }
+
+  async function begin(test: TestContext): Promise<void> {
+    await closeFinished()
+    if (ownerOf(test) === undefined) await fixtures.begin(test)
+  }
+
+  async function endBody(test: TestContext): Promise<void> {
+    const running = fixtures.running.get(test)
+    if (running === undefined || ended.has(test)) return
+    ended.add(test)
+    // This hook follows the user's `afterEach` and `t.after` hooks.
+    test.after(async () => {
+      const { report, errors } = await fixtures.close(test, !test.passed)
+      if (report !== undefined) addReport(test, report)
+      throwAll(errors)
+    })
+    await running.endBody(!test.passed)
+  }
+
+  // The `afterEach` hooks of an inner suite run first, so each suite needs this one ahead of its own.
+  subscribe('tracing:node.test:start', ({ type }) => {
+    if (type === 'suite') runner.afterEach(endBody)
+  })
+
+  function useBroker(options?: FixtureOptions): object {
+    const { handle, beforeAll, afterAll } = fixtures.add(options)
+    const block = runner.getTestContext()
+    runner.before(() => beforeAll((test) => block === undefined || isIn(block, test)))
+    runner.beforeEach(begin)
+    runner.afterEach(endBody)
+    runner.after(async () => {
+      await closeFinished()
+      await afterAll()
+    })
+    return handle
+  }
+
+  return { bootstrapServers: fixtures.address.bootstrapServers, useBroker }
+}
+
+/** Appends the report to the test's error, which the summary of the failures prints. A timeout has no such error. */
+function addReport(test: TestContext, report: string): void {
+  const text = `samsa's report:\n${report}`
+  const error = test.error?.cause
+  if (Error.isError(error) && !Object.isFrozen(error)) error.stack = `${error.stack}\n\n${text}`
+  else test.diagnostic(text)
+}

@@ -1,0 +1,4 @@
+const { useBroker } = require('samsa/jest')
+const { test } = require('@jest/globals')
+
+require('./clients.cjs')({ useBroker, test })

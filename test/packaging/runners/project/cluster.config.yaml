@@ -1,0 +1,6 @@
+brokers: 2
+port: 9092
+seed:
+  topics:
+    orders:
+      records: [{ value: seeded }]

@@ -1,0 +1,6 @@
+module.exports = {
+  testMatch: ['**/*.jest.cjs'],
+  transform: {},
+  watchman: false,
+  setupFiles: ['./setup.cjs'],
+}

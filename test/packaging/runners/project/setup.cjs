@@ -1,0 +1,1 @@
+process.env.KAFKA_BROKERS = require('samsa/jest').bootstrapServers

@@ -1,0 +1,3 @@
+import { bootstrapServers } from 'samsa/vitest'
+
+process.env.KAFKA_BROKERS = bootstrapServers
