@@ -4,7 +4,7 @@ import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { describe, test } from 'node:test'
 import { fileURLToPath } from 'node:url'
-import { startBroker } from 'samsa'
+import { useBroker } from 'samsa/node-test'
 import { Cluster } from './src/cluster.js'
 import { Producer } from './src/producer.js'
 
@@ -17,24 +17,23 @@ const FREQUENT_HEARTBEATS = {
 }
 const PATIENTLY = { timeoutMs: 60_000 }
 
+const broker = useBroker({ config: FREQUENT_HEARTBEATS })
+
 function recordOf(text) {
   return { timestamp: BigInt(Date.now()), key: null, value: Buffer.from(text), headers: [] }
 }
 
-/** A broker with an input and an output topic, and the copiers that a test starts. */
+/** An input and an output topic, and the copiers that a test starts. */
 class Pipeline {
   /** The values of the committed input records, by partition. */
   #expected = PARTITIONS.map(() => [])
 
-  static async start(t, isVersion2) {
-    const broker = await startBroker({ config: FREQUENT_HEARTBEATS })
+  static async start(isVersion2) {
     const cluster = new Cluster(broker.bootstrapServers, 'source')
-    const pipeline = new Pipeline(broker, new Producer(cluster, 'input', 'source'))
-    const scope = await broker.beginTest({ reset: 'none' })
-    t.after(async () => {
+    const pipeline = new Pipeline(new Producer(cluster, 'input', 'source'))
+    broker.defer(() => {
       for (const { child } of pipeline.copiers) child.kill('SIGKILL')
       cluster.close()
-      await scope.end().finally(() => broker.close())
     })
     // A broker without EndTxn v5 does not list the feature transaction.version.
     if (!isVersion2) broker.faults.capVersions('EndTxn', 4)
@@ -46,8 +45,7 @@ class Pipeline {
     return pipeline
   }
 
-  constructor(broker, source) {
-    this.broker = broker
+  constructor(source) {
     this.source = source
     this.copiers = []
   }
@@ -66,7 +64,7 @@ class Pipeline {
 
   /** Starts copy.js, whose client id is its transactional id. */
   startCopier(id) {
-    const args = [COPY, this.broker.bootstrapServers, 'input', 'output', GROUP, id]
+    const args = [COPY, broker.bootstrapServers, 'input', 'output', GROUP, id]
     const child = spawn(process.execPath, args)
     const copier = { child, output: '', exit: once(child, 'close').then(([code]) => code) }
     for (const stream of [child.stdout, child.stderr]) {
@@ -80,9 +78,9 @@ class Pipeline {
 
   /** Waits until the group has committed all input, and no output transaction is open. */
   async assertCopiedOnce() {
-    await this.broker.waitForProcessed(GROUP, 'input', PATIENTLY)
-    await this.broker.waitForMessages('output', this.#expected.flat().length, PATIENTLY)
-    const records = await this.broker.topic('output').records()
+    await broker.waitForProcessed(GROUP, 'input', PATIENTLY)
+    await broker.waitForMessages('output', this.#expected.flat().length, PATIENTLY)
+    const records = await broker.topic('output').records()
     const valuesOf = (index) =>
       records.filter(({ partition }) => partition === index).map(({ value }) => value)
     assert.deepEqual(PARTITIONS.map(valuesOf), this.#expected)
@@ -105,15 +103,15 @@ async function stop(copier) {
 
 for (const isVersion2 of [true, false]) {
   describe(`transaction version ${isVersion2 ? 2 : 0}`, () => {
-    test('lost responses', async (t) => {
-      const pipeline = await Pipeline.start(t, isVersion2)
+    test('lost responses', async () => {
+      const pipeline = await Pipeline.start(isVersion2)
       const apis = [
         ...['InitProducerId', 'ConsumerGroupHeartbeat', 'OffsetFetch', 'ListOffsets', 'Fetch'],
         ...['Produce', 'TxnOffsetCommit', 'EndTxn'],
         ...(isVersion2 ? [] : ['AddPartitionsToTxn', 'AddOffsetsToTxn']),
       ]
       const faults = apis.map((api) =>
-        pipeline.broker.faults.disconnect(api, 'after', { clientId: 'a' }).times(2),
+        broker.faults.disconnect(api, 'after', { clientId: 'a' }).times(2),
       )
       await pipeline.addInput()
       const copier = pipeline.startCopier('a')
@@ -123,7 +121,7 @@ for (const isVersion2 of [true, false]) {
     })
 
     test('an abort arrives after its retry, during the next transaction', async (t) => {
-      const { broker } = await Pipeline.start(t, isVersion2)
+      await Pipeline.start(isVersion2)
       const cluster = new Cluster(broker.bootstrapServers, 'a')
       t.after(() => cluster.close())
       const { mock } = t.mock.method(cluster, 'send')
@@ -144,34 +142,33 @@ for (const isVersion2 of [true, false]) {
       )
     })
 
-    test('a batch that is written, but reported as failed', async (t) => {
-      const pipeline = await Pipeline.start(t, isVersion2)
+    test('a batch that is written, but reported as failed', async () => {
+      const pipeline = await Pipeline.start(isVersion2)
       const selector = { topic: 'output', partition: 1, when: 'after' }
-      pipeline.broker.faults.error('Produce', 'UNKNOWN_SERVER_ERROR', selector).once()
+      broker.faults.error('Produce', 'UNKNOWN_SERVER_ERROR', selector).once()
       await pipeline.addInput()
       const copier = pipeline.startCopier('a')
       await pipeline.assertContinues()
       assert.match(await stop(copier), /Aborted, because Produce failed/)
     })
 
-    test('a second instance fences the first', async (t) => {
-      const pipeline = await Pipeline.start(t, isVersion2)
-      const { faults } = pipeline.broker
+    test('a second instance fences the first', async () => {
+      const pipeline = await Pipeline.start(isVersion2)
+      const { faults } = broker
       const commit = faults.breakpoint('EndTxn', 'before', { clientId: 'a' })
       await pipeline.addInput()
       const first = pipeline.startCopier('a')
       await commit.waitForHits(1, PATIENTLY)
       pipeline.startCopier('a')
-      await pipeline.broker.waitForGroup(GROUP, { members: 2, ...PATIENTLY })
+      await broker.waitForGroup(GROUP, { members: 2, ...PATIENTLY })
       await commit.stop()
       assert.equal(await first.exit, 1)
       assert.match(first.output, /Stopped: EndTxn failed: PRODUCER_FENCED/)
       await pipeline.assertContinues()
     })
 
-    test('a member joins during a transaction, and the first one leaves', async (t) => {
-      const pipeline = await Pipeline.start(t, isVersion2)
-      const { broker } = pipeline
+    test('a member joins during a transaction, and the first one leaves', async () => {
+      const pipeline = await Pipeline.start(isVersion2)
       const offsets = broker.faults.breakpoint('TxnOffsetCommit', 'before', { clientId: 'a' })
       await pipeline.addInput()
       const first = pipeline.startCopier('a')
@@ -186,9 +183,8 @@ for (const isVersion2 of [true, false]) {
       assert.match(await stop(second), /Committed/)
     })
 
-    test('a member loses its partitions during a transaction', async (t) => {
-      const pipeline = await Pipeline.start(t, isVersion2)
-      const { broker } = pipeline
+    test('a member loses its partitions during a transaction', async () => {
+      const pipeline = await Pipeline.start(isVersion2)
       const offsets = broker.faults.breakpoint('TxnOffsetCommit', 'before', { clientId: 'a' })
       await pipeline.addInput()
       const first = pipeline.startCopier('a')

@@ -9,7 +9,7 @@ import { run } from '../support/run.ts'
 /** Languages of executable snippets. */
 const PROGRAMS = new Set(['ts', 'js'])
 /** Matches snippets that use a test runner and need their own process. */
-const RUNNERS = /from '(?:node:test|tap|vitest)'|^\w*(?:before|after)(?:All|Each)\(/m
+const RUNNERS = /from '(?:node:test|tap|vitest)'|\buseBroker\(/
 const SHIMS = resolve('test/docs/shims')
 
 /** The pages whose programs run in this process. */
@@ -33,53 +33,59 @@ const shimPlugin: Plugin = {
       const shim = join(SHIMS, `${path}.ts`)
       return importer === shim ? { path, external: true } : { path: shim }
     })
+    // The service reads its address when it is imported, so it must not move ahead of samsa in a chunk.
+    onResolve({ filter: /billing\.mjs$/ }, ({ path }) => ({ path, external: true }))
     // Node loads the sources itself, once for all snippets.
     onResolve({ filter: /\/src\// }, ({ path, resolveDir }) => {
       const file = resolve(resolveDir, path)
       return { path: file, external: true }
     })
-    onResolve({ filter: /^vitest$/ }, () => ({ path: join(SHIMS, 'runner.ts') }))
+    onResolve({ filter: /^(vitest|samsa\/\w+)$/ }, () => ({ path: join(SHIMS, 'runner.ts') }))
   },
 }
 
-async function compile(chosen: readonly Snippet[], format: 'esm' | 'cjs'): Promise<void> {
+async function compile(chosen: readonly Snippet[]): Promise<void> {
   const entryPoints: Record<string, string> = {}
   for (const snippet of chosen) {
     const path = join(directory, `${nameOf(snippet)}.${snippet.language}`)
     writeFileSync(path, isTestFile(snippet) ? testFileOf(snippet) : moduleOf(snippet))
     entryPoints[nameOf(snippet)] = path
   }
-  if (format === 'esm') entryPoints.cleanups = join(SHIMS, 'cleanups.ts')
+  entryPoints.cleanups = join(SHIMS, 'cleanups.ts')
   await build({
     entryPoints,
     outdir: directory,
-    outExtension: { '.js': format === 'esm' ? '.mjs' : '.cjs' },
+    outExtension: { '.js': '.mjs' },
     bundle: true,
-    splitting: format === 'esm',
+    splitting: true,
     packages: 'external',
     plugins: [shimPlugin],
     platform: 'node',
     target: 'node26',
-    format,
+    format: 'esm',
     logLevel: 'warning',
     logOverride: { 'empty-import-meta': 'silent' },
   })
 }
 
-/** Declares jest's globals for CommonJS snippets. */
+/** Adds the imports that a short example omits. */
 function testFileOf({ code }: Snippet): string {
-  if (!code.includes('require(')) return code
-  const runner = JSON.stringify(join(SHIMS, 'runner.ts'))
-  return `const { afterAll, afterEach, beforeAll, beforeEach, expect, jest, test } = require(${runner})\n${code}`
+  if (code.includes('import ')) return code
+  const imports = [
+    "import assert from 'node:assert/strict'",
+    "import { Kafka } from 'kafkajs'",
+    "import { useBroker } from 'samsa/vitest'",
+    "import { test } from 'vitest'",
+  ]
+  return [...imports, code].join('\n')
 }
 
-const isCommonJs = ({ code }: Snippet): boolean => code.includes('require(')
-
-await compile(
-  runnable.filter((snippet) => !isCommonJs(snippet)),
-  'esm',
-)
-await compile(runnable.filter(isCommonJs), 'cjs')
+const TUTORIAL = 'docs/tutorials/first-test.md'
+const service = snippetsOf(TUTORIAL, readFileSync(TUTORIAL, 'utf8')).find(
+  ({ info }) => info === 'billing.mjs',
+)!
+writeFileSync(join(directory, 'billing.mjs'), service.code)
+await compile(runnable)
 
 const { runCleanups } = (await import(pathToFileURL(join(directory, 'cleanups.mjs')).href)) as {
   runCleanups(kind: string): Promise<void>
@@ -99,6 +105,7 @@ t.test('the first README example is JavaScript', async (t) => {
 t.test('the snippets pass a strict type check', async (t) => {
   const paths = {
     samsa: [resolve('src/index.ts')],
+    'samsa/*': [join(SHIMS, 'runner.ts')],
     vitest: [join(SHIMS, 'runner.ts')],
   }
   const options = { paths, noUnusedLocals: false, noUncheckedIndexedAccess: false }
@@ -138,8 +145,7 @@ for (const page of pages) {
     t.teardown(() => process.chdir(home))
     for (const snippet of runnable.filter(({ at }) => at.startsWith(`${page}:`))) {
       await t.test(snippet.at, async (t) => {
-        const extension = isCommonJs(snippet) ? 'cjs' : 'mjs'
-        const path = join(directory, `${nameOf(snippet)}.${extension}`)
+        const path = join(directory, `${nameOf(snippet)}.mjs`)
         if (isTestFile(snippet)) {
           const { code, stdout, stderr } = await run(process.execPath, [path])
           t.equal(code, 0, `${stdout}${stderr}`)

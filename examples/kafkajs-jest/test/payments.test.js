@@ -1,8 +1,8 @@
 const { Kafka } = require('kafkajs')
+const { useBroker } = require('samsa/jest')
 const { OrderDesk } = require('../src/order-desk')
 const { PaymentService } = require('../src/payment-service')
 const { DEAD_LETTERS, ORDERS, PAYMENTS, RETRIES } = require('../src/topics')
-const { useBroker } = require('../support/broker')
 const { FakeGateway } = require('../support/fake-gateway')
 
 const GROUP = 'payment-service'
@@ -19,7 +19,7 @@ let gateway
 let services
 
 beforeEach(async () => {
-  desk = new OrderDesk(new Kafka(broker().clients.kafkajs('desk')))
+  desk = new OrderDesk(new Kafka(broker.clients.kafkajs('desk')))
   gateway = new FakeGateway()
   services = []
   await Promise.all([desk.start(), startService()])
@@ -28,11 +28,11 @@ afterEach(() => Promise.all([desk, ...services].map((each) => each.stop())))
 
 async function startService() {
   const name = `payment-${services.length}`
-  const kafka = new Kafka(broker().clients.kafkajs(name))
+  const kafka = new Kafka(broker.clients.kafkajs(name))
   const service = new PaymentService(kafka, gateway, { transactionalId: name })
   services.push(service)
   await service.start()
-  await broker().waitForAssignment(GROUP, { clientId: name })
+  await broker.waitForAssignment(GROUP, { clientId: name })
 }
 
 async function placeTenOrders() {
@@ -41,14 +41,14 @@ async function placeTenOrders() {
 
 /** Waits for at least `n` records in a topic and returns their order ids. */
 async function orderIdsIn(topic, n) {
-  const records = await broker().waitForMessages(topic, n)
+  const records = await broker.waitForMessages(topic, n)
   return records.map(({ key }) => key).sort()
 }
 
 /** Waits until the service has committed every order. */
 async function expectAllDone() {
-  for (const { partition, highWatermark } of broker().topic(ORDERS).partitions()) {
-    await broker().waitForCommit(GROUP, { topic: ORDERS, partition, offset: highWatermark })
+  for (const { partition, highWatermark } of broker.topic(ORDERS).partitions()) {
+    await broker.waitForCommit(GROUP, { topic: ORDERS, partition, offset: highWatermark })
   }
 }
 
@@ -68,28 +68,28 @@ test('failed payments are retried and then dead-lettered', async () => {
   await placeTenOrders()
   expect(await orderIdsIn(DEAD_LETTERS, 10)).toEqual(TEN_IDS)
   expect(gateway.calls).toBe(30)
-  expect(await broker().topic(PAYMENTS).count()).toBe(0)
+  expect(await broker.topic(PAYMENTS).count()).toBe(0)
 })
 
 test('the transaction coordinator moves', async () => {
-  const moved = broker().faults.error('AddPartitionsToTxn', 'NOT_COORDINATOR', { times: 2 })
+  const moved = broker.faults.error('AddPartitionsToTxn', 'NOT_COORDINATOR', { times: 2 })
   await placeTenOrders()
   await expectEachPaidOnce()
   expect(moved.hits).toBe(2)
 })
 
 test('some EndTxn responses are lost', async () => {
-  const lost = broker().faults.disconnect('EndTxn', 'after').probability(0.3, 1)
+  const lost = broker.faults.disconnect('EndTxn', 'after').probability(0.3, 1)
   await placeTenOrders()
   await expectEachPaidOnce()
   expect(lost.hits).toBeGreaterThan(0)
 })
 
 test('the broker is restarted in between', async () => {
-  const halfWay = broker().waitForMessages(PAYMENTS, 3)
+  const halfWay = broker.waitForMessages(PAYMENTS, 3)
   const placed = placeTenOrders()
   await halfWay
-  await broker().restart()
+  await broker.restart()
   await placed
   await expectEachPaidOnce()
 })
@@ -103,7 +103,7 @@ test('a second instance joins, and leaves', async () => {
 })
 
 test('the broker throttles', async () => {
-  const throttled = broker().faults.throttle('Produce', 50, { topic: PAYMENTS, times: 3 })
+  const throttled = broker.faults.throttle('Produce', 50, { topic: PAYMENTS, times: 3 })
   await placeTenOrders()
   await expectEachPaidOnce()
   expect(throttled.hits).toBe(3)

@@ -1,36 +1,36 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { Kafka } from 'kafkajs'
+import { useBroker } from 'samsa/node-test'
 import { OrderDesk } from '../src/order-desk.js'
 import { PaymentService } from '../src/payment-service.js'
 import { DEAD_LETTERS, ORDERS, PAYMENTS, RETRIES } from '../src/topics.js'
-import { useBroker } from '../support/broker.js'
 import { FakeGateway } from '../support/fake-gateway.js'
 
 const GROUP = 'payment-service'
 const ORDER = { id: 'o-1', amount: 42 }
 
-const broker = await useBroker({
+const broker = useBroker({
   clock: 'virtual',
   seed: { topics: { [ORDERS]: {}, [RETRIES]: {}, [DEAD_LETTERS]: {}, [PAYMENTS]: {} } },
 })
 
 /** Runs the order desk and the payment service until the test ends. */
-async function openShop(t) {
+async function openShop() {
   const gateway = new FakeGateway()
   const desk = new OrderDesk(new Kafka(broker.clients.kafkajs('desk')))
-  t.after(() => desk.stop())
-  const [{ fenced }] = await Promise.all([startService(t, gateway), desk.start()])
+  broker.defer(() => desk.stop())
+  const [{ fenced }] = await Promise.all([startService(gateway), desk.start()])
   return { desk, gateway, fenced }
 }
 
-async function startService(t, gateway) {
+async function startService(gateway) {
   const kafka = new Kafka(broker.clients.kafkajs('payments'))
   let service
   const fenced = new Promise((resolve) => {
     service = new PaymentService(kafka, gateway, { onFenced: resolve })
   })
-  t.after(() => service.stop())
+  broker.defer(() => service.stop())
   await service.start()
   await broker.waitForAssignment(GROUP)
   return { service, fenced: fenced.then(() => service.stop()) }
@@ -49,8 +49,8 @@ async function readTopic(topic, n = 1) {
 
 const PAID = [{ orderId: 'o-1', amount: 42, receipt: 'receipt-o-1' }]
 
-test('an order is paid', async (t) => {
-  const { desk, gateway } = await openShop(t)
+test('an order is paid', async () => {
+  const { desk, gateway } = await openShop()
   await desk.place(ORDER)
   await waitUntilProcessed()
   assert.deepEqual(await readTopic(PAYMENTS), PAID)
@@ -58,8 +58,8 @@ test('an order is paid', async (t) => {
   assert.equal(await broker.group(GROUP).lag(), 0)
 })
 
-test('an order whose payment fails is retried', async (t) => {
-  const { desk, gateway } = await openShop(t)
+test('an order whose payment fails is retried', async () => {
+  const { desk, gateway } = await openShop()
   gateway.failNext(2)
   await desk.place(ORDER)
   assert.deepEqual(await readTopic(PAYMENTS), PAID)
@@ -67,8 +67,8 @@ test('an order whose payment fails is retried', async (t) => {
   assert.equal(gateway.calls, 3)
 })
 
-test('an order that can never be paid is a dead letter', async (t) => {
-  const { desk, gateway } = await openShop(t)
+test('an order that can never be paid is a dead letter', async () => {
+  const { desk, gateway } = await openShop()
   gateway.failNext(3)
   await desk.place(ORDER)
   const [letter] = await broker.waitForMessages(DEAD_LETTERS, 1)
@@ -79,10 +79,10 @@ test('an order that can never be paid is a dead letter', async (t) => {
   assert.deepEqual(await broker.topic(PAYMENTS).records(), [])
 })
 
-test('an invalid order is dead-lettered without blocking later orders', async (t) => {
-  const { desk } = await openShop(t)
+test('an invalid order is dead-lettered without blocking later orders', async () => {
+  const { desk } = await openShop()
   const producer = new Kafka(broker.clients.kafkajs()).producer()
-  t.after(() => producer.disconnect())
+  broker.defer(() => producer.disconnect())
   await producer.connect()
   await producer.send({ topic: ORDERS, messages: [{ value: 'not JSON' }] })
   await desk.place(ORDER)
@@ -92,8 +92,8 @@ test('an invalid order is dead-lettered without blocking later orders', async (t
   assert.deepEqual(await readTopic(PAYMENTS), PAID)
 })
 
-test('the partition leader moves', async (t) => {
-  const { desk } = await openShop(t)
+test('the partition leader moves', async () => {
+  const { desk } = await openShop()
   const moved = broker.faults.error('Produce', 'NOT_LEADER_OR_FOLLOWER', {
     topic: ORDERS,
     times: 2,
@@ -104,8 +104,8 @@ test('the partition leader moves', async (t) => {
   assert.deepEqual(await readTopic(PAYMENTS), PAID)
 })
 
-test('the order is written, but the response is lost', async (t) => {
-  const { desk } = await openShop(t)
+test('the order is written, but the response is lost', async () => {
+  const { desk } = await openShop()
   const lost = broker.faults.disconnect('Produce', 'after', { topic: ORDERS, once: true })
   await desk.place(ORDER)
   await waitUntilProcessed()
@@ -114,8 +114,8 @@ test('the order is written, but the response is lost', async (t) => {
   assert.deepEqual(await readTopic(PAYMENTS), PAID)
 })
 
-test('the payment is committed, but the response is lost', async (t) => {
-  const { desk } = await openShop(t)
+test('the payment is committed, but the response is lost', async () => {
+  const { desk } = await openShop()
   const lost = broker.faults.disconnect('EndTxn', 'after', {
     transactionalId: 'payment-0',
     once: true,
@@ -128,8 +128,8 @@ test('the payment is committed, but the response is lost', async (t) => {
   assert.deepEqual(orderIds, ['o-1', 'o-2'], 'each is there once')
 })
 
-test('the transaction fails midway', async (t) => {
-  const { desk } = await openShop(t)
+test('the transaction fails midway', async () => {
+  const { desk } = await openShop()
   broker.faults.error('AddOffsetsToTxn', 'NOT_COORDINATOR', { once: true })
   broker.faults.error('TxnOffsetCommit', 'GROUP_AUTHORIZATION_FAILED', { once: true })
   await desk.place(ORDER)
@@ -139,8 +139,8 @@ test('the transaction fails midway', async (t) => {
   assert.equal(written.length, 3, 'two of which were aborted')
 })
 
-test('the broker goes down, and comes back', async (t) => {
-  const { desk } = await openShop(t)
+test('the broker goes down, and comes back', async () => {
+  const { desk } = await openShop()
   await broker.faults.down()
   const placed = desk.place(ORDER)
   await broker.faults.up()
@@ -149,8 +149,8 @@ test('the broker goes down, and comes back', async (t) => {
   assert.deepEqual(await readTopic(PAYMENTS), PAID)
 })
 
-test('the consumer session expires', async (t) => {
-  const { desk } = await openShop(t)
+test('the consumer session expires', async () => {
+  const { desk } = await openShop()
   const before = await broker.group(GROUP).describe()
   await broker.clock.advance('60s')
   await desk.place(ORDER)
@@ -160,8 +160,8 @@ test('the consumer session expires', async (t) => {
   assert.deepEqual(await readTopic(PAYMENTS), PAID)
 })
 
-test('another instance takes over', async (t) => {
-  const { desk, gateway, fenced } = await openShop(t)
+test('another instance takes over', async () => {
+  const { desk, gateway, fenced } = await openShop()
   await broker.faults.fenceProducer('payment-0')
   await desk.place(ORDER)
   await fenced
@@ -170,7 +170,7 @@ test('another instance takes over', async (t) => {
     [],
     'the fenced producer commits nothing',
   )
-  await startService(t, gateway)
+  await startService(gateway)
   await waitUntilProcessed()
   assert.deepEqual(await readTopic(PAYMENTS), PAID)
 })

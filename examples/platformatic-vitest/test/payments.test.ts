@@ -1,9 +1,9 @@
 import type { FaultSpec } from 'samsa'
-import { expect, onTestFinished, test } from 'vitest'
+import { useBroker } from 'samsa/vitest'
+import { expect, test } from 'vitest'
 import { OrderDesk } from '../src/order-desk.js'
 import { PaymentService } from '../src/payment-service.js'
 import { DEAD_LETTERS, ORDERS, PAYMENTS, RETRIES } from '../src/topics.js'
-import { useBroker } from '../support/broker.js'
 import { FakeGateway } from '../support/fake-gateway.js'
 
 const GROUP = 'payment-service'
@@ -11,7 +11,7 @@ const ORDER = { id: 'o-1', amount: 42 }
 const PAID = [{ orderId: 'o-1', amount: 42, receipt: 'receipt-o-1' }]
 const REQUEST_TIMEOUT_MS = 1000
 
-const broker = await useBroker({
+const broker = useBroker({
   clock: 'virtual',
   seed: { topics: { [ORDERS]: {}, [RETRIES]: {}, [DEAD_LETTERS]: {}, [PAYMENTS]: {} } },
 })
@@ -20,7 +20,7 @@ const broker = await useBroker({
 async function openShop() {
   const gateway = new FakeGateway()
   const desk = new OrderDesk(clientOptions('desk'))
-  onTestFinished(() => desk.stop())
+  broker.defer(() => desk.stop())
   const service = await startService(gateway)
   return { gateway, desk, service }
 }
@@ -31,7 +31,7 @@ async function startService(gateway: FakeGateway) {
     gateway,
     transactionalId: 'payment-0',
   })
-  onTestFinished(() => service.stop().catch(() => {}))
+  broker.defer(() => service.stop().catch(() => {}))
   await broker.waitForAssignment(GROUP)
   return service
 }

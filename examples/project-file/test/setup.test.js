@@ -1,21 +1,20 @@
 import assert from 'node:assert/strict'
 import { randomUUID } from 'node:crypto'
 import { readFileSync } from 'node:fs'
-import { after, test } from 'node:test'
+import { test } from 'node:test'
 import { SchemaRegistry } from '@kafkajs/confluent-schema-registry'
 import kafkajs from 'kafkajs'
-import { startBroker } from 'samsa'
+import { useBroker } from 'samsa/node-test'
 
 const { ConfigResourceTypes, Kafka, logLevel } = kafkajs
 const expected = JSON.parse(readFileSync('test/expected.json', 'utf8'))
 
 // With RUNNING=1, the tests check the broker of `samsa start` or Compose instead of their own.
-const broker = process.env.RUNNING ? undefined : await startBroker({ project: 'samsa.config.yaml' })
+const broker = process.env.RUNNING ? undefined : useBroker({ project: 'samsa.config.yaml' })
 const host = broker?.schemaRegistry.url ?? 'http://127.0.0.1:8081'
 const brokers = [broker?.bootstrapServers ?? 'localhost:9192']
 const kafka = new Kafka({ brokers, logLevel: logLevel.NOTHING })
 const registry = new SchemaRegistry({ host })
-after(() => broker?.close())
 
 test('topics and configs', async (t) => {
   const admin = kafka.admin()

@@ -1,19 +1,16 @@
 import assert from 'node:assert/strict'
-import { after, afterEach, beforeEach, test } from 'node:test'
+import { afterEach, beforeEach, test } from 'node:test'
 import { Kafka, logLevel } from 'kafkajs'
-import { startBroker } from 'samsa'
+import { useBroker } from 'samsa/node-test'
 import { ORDER, ORDERS, OrderDesk, OrderReader } from '../src/orders.js'
 
 // The subject already exists, as it would in production.
-const broker = await startBroker({
-  profile: 'fast',
-  schemaRegistry: true,
+const broker = useBroker({
   seed: {
     topics: { [ORDERS]: {} },
     schemas: { [`${ORDERS}-value`]: { compatibility: 'BACKWARD', versions: [{ schema: ORDER }] } },
   },
 })
-after(() => broker.close())
 
 const registryUrl = broker.schemaRegistry.url
 const kafka = new Kafka({ brokers: [broker.bootstrapServers], logLevel: logLevel.NOTHING })
@@ -24,13 +21,11 @@ function withField(field) {
   return JSON.stringify({ ...schema, fields: [...schema.fields, field] })
 }
 
-let scope
 let desk
 let reader
 let seen
 
 beforeEach(async () => {
-  scope = await broker.beginTest()
   seen = []
   desk = new OrderDesk(kafka, registryUrl)
   reader = new OrderReader(kafka, registryUrl)
@@ -39,7 +34,6 @@ beforeEach(async () => {
 afterEach(async () => {
   await desk.close()
   await reader.close()
-  await scope.end()
 })
 
 /** Waits until all orders have been handled. */

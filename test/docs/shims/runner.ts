@@ -1,17 +1,21 @@
-// A minimal vitest and jest API on top of node:test. The projects in examples/ use the real
-// runners.
+// A minimal `vitest` and `samsa/vitest` on top of node:test. test/packaging/runners uses the real runners.
 import assert from 'node:assert/strict'
-import { after, afterEach as afterEachTest, before, beforeEach, test } from 'node:test'
+import { subscribe } from 'node:diagnostics_channel'
+import runner, { before, test } from 'node:test'
+import { connectNodeTest } from '../../../src/tools/library/runners/node-test.ts'
+import type * as Api from '../../../src/tools/library/runners/use-broker.ts'
 
 const expect = (actual: unknown) => ({
-  toBe: (expected: unknown) => assert.equal(actual, expected),
-  toEqual: (expected: unknown) => assert.deepEqual(actual, expected),
+  toMatchObject: (expected: readonly object[]) => {
+    assert.partialDeepStrictEqual(actual, expected)
+    assert.equal((actual as unknown[]).length, expected.length)
+  },
 })
 
-type Context = { readonly task: { readonly result?: { readonly state: string } } }
-const afterEach = (hook: (context: Context) => unknown) => afterEachTest(() => hook({ task: {} }))
-// node:test has no timeout by default.
-const vi = { setConfig: (_: object) => {} }
-const jest = { setTimeout: (_: number) => {} }
+export const { useBroker } = connectNodeTest(
+  () => {},
+  runner as never,
+  subscribe as never,
+) as typeof Api
 
-export { after as afterAll, afterEach, before as beforeAll, beforeEach, expect, jest, test, vi }
+export { before as beforeAll, expect, test }

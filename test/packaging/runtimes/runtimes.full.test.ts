@@ -6,7 +6,6 @@ import { cpSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node
 import { join } from 'node:path'
 import { build } from 'esbuild'
 import { type Test, t } from '#tap'
-import { snippetsOf } from '../../support/doc-snippets.ts'
 import type { RunOptions } from '../../support/run.ts'
 import { type Teardown, temporaryDirectory } from '../../support/teardown.ts'
 import { installPackages, packedTarball, runWithoutTap } from '../examples/package.ts'
@@ -120,32 +119,6 @@ t.test('the report mentions a synchronous child process', (t) => {
 t.test('Vitest with global fake timers', (t) =>
   expectRun(t, [tool('vitest'), 'run', '--globals', 'vitest.spec'], /Tests +6 passed \(6\)/),
 )
-
-t.test("the manual's Vitest setup explains a failed wait before its cleanup", async (t) => {
-  const page = 'docs/guides/testing/writing-tests.md'
-  const setup = snippetsOf(page, readFileSync(page, 'utf8')).find(({ code }) =>
-    code.includes("from 'vitest'"),
-  )!
-  const failing = `
-    test('fails', async () => {
-      const consumer = new Kafka(broker.clients.kafkajs()).consumer({ groupId: 'billing', maxWaitTimeInMs: 100 })
-      clients.push(consumer)
-      await consumer.connect()
-      await consumer.subscribe({ topic: 'orders' })
-      await consumer.run({ eachMessage: async () => {} })
-      await broker.waitForMessages('orders')
-    })
-    test('has a fault that never fires', () => {
-      broker.faults.error('Produce', 'INVALID_RECORD', { topic: 'odrers' })
-    })`
-  writeFileSync(join(project, 'manual.spec.mts'), setup.code + failing)
-  const options = { cwd: project, timeoutMs: TIMEOUT_MS, env: { NO_COLOR: '1' } }
-  const { stdout, stderr } = await runWithoutTap(tool('vitest'), ['run', 'manual.spec'], options)
-  t.match(stdout + stderr, /waited 10000 ms for 1 message in orders/)
-  t.match(stdout + stderr, /billing: Stable, 1 member/)
-  t.match(stdout + stderr, /TestWarningsError: .*odrers.* never fired/)
-  t.match(stdout + stderr, /Tests +2 failed \| 1 passed/)
-})
 
 t.test("Yarn Plug'n'Play", async (t) => {
   const registry = (await runWithoutTap('npm', ['config', 'get', 'registry'])).stdout.trim()
