@@ -2,17 +2,7 @@ import type { NetworkAddress } from '../../../env/net/network.ts'
 import type { LocalBrokers } from '../../diagnostics/local-broker.ts'
 import type { EmbeddedBroker } from '../../embedded/embedded-broker.ts'
 import type { EmbeddedCluster } from '../../embedded/embedded-cluster.ts'
-
-/** Absolute paths of one user's client configuration files. */
-export interface LoginFiles {
-  /** Null for a broker without users. */
-  readonly user: string | null
-  /** For Apache Kafka tools and clients, and for samsa commands. */
-  readonly properties: string
-  readonly kcat: string
-  /** Settings that kcat's file format cannot express, such as a password with a trailing space. */
-  readonly notForKcat: readonly string[]
-}
+import type { LoginFiles, WrittenLogin } from '../../embedded/nodes/security/client-files.ts'
 
 /** The details that are printed when a node has started. */
 export interface Started {
@@ -45,8 +35,8 @@ export interface StartResult extends Started {
   readonly listeners?: readonly NetworkAddress[]
   /** The port of the listener for containers. */
   readonly dockerPort?: number | undefined
-  /** The librdkafka settings of the first login, including those that kcat's file omits. */
-  readonly clientSettings?: ReadonlyMap<string, string> | undefined
+  /** The settings of the first user, including those that kcat's file omits. */
+  readonly firstLogin?: WrittenLogin | undefined
   /** Whether ACLs can hide resources from the first login. */
   readonly isLoginRestricted?: boolean | undefined
   /** Returns the brokers; undefined if this process runs none. */

@@ -1,7 +1,6 @@
-import { testVariables } from '../../explore/trial/test-variables.ts'
+import { securityVariables, testVariables } from '../../explore/trial/test-variables.ts'
 import type { StartResult } from '../discovery/started.ts'
 import type { Environment } from '../parsing/environment.ts'
-import { clientVariables } from '../start/client-variables.ts'
 import type { ExecArguments } from './exec-arguments.ts'
 
 /** For tests that also run under `samsa explore`. Here, samsa enforces no timeout. */
@@ -23,7 +22,7 @@ export function commandEnvironment(
       directory,
       suggestedTimeoutMs: SUGGESTED_TIMEOUT_MS,
     }),
-    ...clientVariables(bootstrapServers, started),
+    ...securityVariables(started.firstLogin),
     ...Object.fromEntries(bootstrapVariables.map((name) => [name, bootstrapServers])),
   }
 }

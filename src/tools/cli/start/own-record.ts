@@ -10,6 +10,7 @@ import { VERSION } from '../../../env/process/version.ts'
 import { randomUuid, systemRandom } from '../../../env/random.ts'
 import { pause, systemClock } from '../../../env/time/clock.ts'
 import { BROKER_RECORD_FILE } from '../../../storage/file-names.ts'
+import { clientVariables } from '../../explore/trial/test-variables.ts'
 import {
   BACKGROUND_VARIABLE,
   BrokerRecord,
@@ -30,7 +31,6 @@ import {
 } from '../discovery/state-directory.ts'
 import type { Environment } from '../parsing/environment.ts'
 import { NODE_VARIABLE } from '../terminal/log.ts'
-import { clientVariables } from './client-variables.ts'
 import { findExposure } from './exposure.ts'
 import type { StartArguments } from './options/arguments.ts'
 import { hasProjectData } from './project-data.ts'
@@ -90,7 +90,10 @@ export class OwnRecord {
     } = started
     const { host, project, isForTests } = args
     const localAddress = selectLocalAddress(started, args)
-    const variables = Object.entries(clientVariables(localAddress ?? addresses, started))
+    const bootstrapServers = localAddress ?? addresses
+    const variables = Object.entries(
+      clientVariables({ ...started, bootstrapServers }, started.firstLogin),
+    )
     return {
       isBackground: this.isBackground,
       pid: process.pid,

@@ -1,8 +1,9 @@
 import { parse, relative, resolve } from 'node:path'
 import { shellQuote } from '../../../util/shell-quote.ts'
+import type { LoginFiles } from '../../embedded/nodes/security/client-files.ts'
 import { DEFAULT_ADDRESS } from '../discovery/default-address.ts'
 import { findProject } from '../discovery/project-discovery.ts'
-import type { LoginFiles, Started } from '../discovery/started.ts'
+import type { Started } from '../discovery/started.ts'
 import type { Environment } from '../parsing/environment.ts'
 
 /**

@@ -6,9 +6,7 @@ export type Variables = Readonly<Record<string, string | undefined>>
 /** How an application connects. */
 export interface ClientAddresses {
   readonly bootstrapServers: string
-  readonly schemaRegistryUrl: string | undefined
-  /** The first user's settings, if the brokers have TLS or users. */
-  readonly login?: WrittenLogin | undefined
+  readonly schemaRegistryUrl?: string | undefined
 }
 
 /** How a test and its application connect. */
@@ -23,14 +21,16 @@ export interface TestRun extends TestAddresses {
   readonly suggestedTimeoutMs: number
 }
 
-/** Returns the variables of an application, which `samsa env` prints. */
-export function clientVariables(addresses: ClientAddresses): Variables {
-  const { bootstrapServers, schemaRegistryUrl, login } = addresses
+const addressVariables = (addresses: ClientAddresses): Variables => ({
+  KAFKA_BOOTSTRAP_SERVERS: addresses.bootstrapServers,
+  SPRING_KAFKA_BOOTSTRAP_SERVERS: addresses.bootstrapServers,
+  SCHEMA_REGISTRY_URL: addresses.schemaRegistryUrl,
+})
+
+/** @param login the first user's settings, if the brokers have TLS or users */
+export function securityVariables(login: WrittenLogin | undefined): Variables {
   const settings = login?.settings ?? new Map<string, string>()
   return {
-    KAFKA_BOOTSTRAP_SERVERS: bootstrapServers,
-    SPRING_KAFKA_BOOTSTRAP_SERVERS: bootstrapServers,
-    SCHEMA_REGISTRY_URL: schemaRegistryUrl,
     KAFKA_SECURITY_PROTOCOL: settings.get('security.protocol')?.toUpperCase(),
     KAFKA_SASL_MECHANISM: settings.get('sasl.mechanism'),
     KAFKA_SASL_USERNAME: settings.get('sasl.username'),
@@ -43,9 +43,17 @@ export function clientVariables(addresses: ClientAddresses): Variables {
   }
 }
 
-/** Returns the variables that `useBroker` sets. They also direct samsa's commands to the brokers. */
+/** Returns the variables of an application, which `samsa env` prints. */
+export function clientVariables(
+  addresses: ClientAddresses,
+  login: WrittenLogin | undefined,
+): Variables {
+  return { ...addressVariables(addresses), ...securityVariables(login) }
+}
+
+/** Returns the addresses for an application and for samsa's commands. */
 export const brokerVariables = (addresses: TestAddresses): Variables => ({
-  ...clientVariables(addresses),
+  ...addressVariables(addresses),
   SAMSA_BOOTSTRAP: addresses.bootstrapServers,
   SAMSA_CONTROL_URL: addresses.controlUrl,
   SAMSA_CONTROL_TOKEN: addresses.controlToken,

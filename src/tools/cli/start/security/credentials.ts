@@ -7,12 +7,12 @@ import { parseProperties } from '../../../../protocol/java/properties.ts'
 import type { Authority } from '../../../../security/authority/authority.ts'
 import { textOf } from '../../../../util/text.ts'
 import { BrokerSecurity } from '../../../embedded/nodes/security/broker-security.ts'
+import { AUTHORITY_FILE } from '../../../embedded/nodes/security/client-files.ts'
 import { hasUsers, type StartArguments } from '../options/arguments.ts'
 import type { StartConfiguration } from '../options/configuration.ts'
 import { type NodeSettings, nodeSettings } from './node-settings.ts'
 
 /** These files are generated once and stored in the data directory. */
-export const AUTHORITY_FILE = 'ca.pem'
 export const AUTHORITY_KEY_FILE = 'ca-key.pem'
 export const PASSWORDS_FILE = 'passwords.properties'
 const PASSWORD_BYTES = 18

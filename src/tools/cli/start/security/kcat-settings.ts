@@ -1,5 +1,5 @@
 import { readNamedFile } from '../../../../env/disk/host-files.ts'
-import type { LoginFiles } from '../../discovery/started.ts'
+import type { LoginFiles } from '../../../embedded/nodes/security/client-files.ts'
 
 /** Reads a user's librdkafka settings. An unsecured broker has none. */
 export function readKcatSettings(login: LoginFiles | undefined): Map<string, string> {

@@ -3,12 +3,13 @@ import type { Logger } from '../../../../env/logger.ts'
 import { systemClock } from '../../../../env/time/clock.ts'
 import { META_PROPERTIES_FILE } from '../../../../storage/file-names.ts'
 import type { BrokerSecurity } from '../../../embedded/nodes/security/broker-security.ts'
+import { writeLoginFiles } from '../../../embedded/nodes/security/client-files.ts'
 import type { StartResult } from '../../discovery/started.ts'
 import type { StartArguments } from '../options/arguments.ts'
+import { writeCredentials } from './credential-files.ts'
 import { type CredentialOptions, prepareCredentials } from './credentials.ts'
 import { GeneratedFiles } from './generated-files.ts'
 import { type LoginDirectory, openLoginDirectory } from './login-directory.ts'
-import { writeCredentials, writeLoginFiles } from './login-files.ts'
 import { checkControllerListeners } from './node-settings.ts'
 
 export interface SecuredStartOptions extends Omit<CredentialOptions, 'files'> {
@@ -66,12 +67,11 @@ export async function startSecured(
       logger,
     )
     const joinFile = await writeCredentials(credentials, target)
-    const written = writeLoginFiles(credentials, running.addresses, target)
+    const written = writeLoginFiles(credentials.security, running.addresses, target)
     const logins = written.map((each) => each.files)
-    const clientSettings = written[0]!.settings
     target.saveDigests()
     const isLoginRestricted = credentials.security.isRestricted(logins[0]!.user)
-    return { ...running, logins, clientSettings, joinFile, isLoginRestricted, close }
+    return { ...running, logins, firstLogin: written[0], joinFile, isLoginRestricted, close }
   } catch (error) {
     await close()
     throw error
