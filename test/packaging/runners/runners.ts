@@ -70,7 +70,7 @@ export async function expectResults(
   writeFileSync(resultFile, '{ "testResults": [] }')
   const { stdout, stderr } = await runWithoutTap(process.execPath, COMMANDS[runner](name), {
     cwd: project,
-    timeoutMs: 300_000,
+    timeoutMs: 150_000,
     env: { NO_COLOR: '1', KAFKA_SASL_PASSWORD: 'of another cluster' },
   })
   const json = readFileSync(resultFile, 'utf8')

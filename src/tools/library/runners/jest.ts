@@ -57,7 +57,7 @@ class JestEvents {
   currentBlock!: Block
   hasSharedBroker = false
   #hasFailedSetUp = false
-  /** An empty `afterEach` hook that follows all others. Jest refuses `require` after it, so the clean-up starts there. */
+  /** The hook of {@link afterEach}, which moves behind all others. */
   #lastHook: Hook | undefined
   readonly #fixtures: Fixtures<Test>
 
@@ -67,8 +67,6 @@ class JestEvents {
 
   /** Must be synchronous for the events that have no test. */
   handle({ name, test, hook }: Event, state: State): Promise<void> | void {
-    if (test !== undefined && hook !== undefined && hook === this.#lastHook)
-      return this.#close(test)
     const running = test && this.#fixtures.running.get(test)
     switch (name) {
       case 'add_hook':
@@ -90,9 +88,17 @@ class JestEvents {
       case 'test_fn_success':
       case 'test_fn_failure':
         return running?.endBody(test!.errors.length > 0)
+      case 'test_done':
+        // Jest runs no hooks for a concurrent test.
+        return this.#close(test!)
       case 'teardown':
         return this.#fixtures.address.release()
     }
+  }
+
+  /** Cleans up within a hook, because Jest refuses `require` outside one. */
+  async afterEach(): Promise<void> {
+    for (const test of this.#fixtures.running.keys()) await this.#close(test)
   }
 
   async #begin(test: Test): Promise<void> {
@@ -130,7 +136,7 @@ export function connectJest(
     if (circus.addEventHandler === undefined)
       throw new Error('samsa/jest requires Jest 30 or later')
     circus.addEventHandler((event, state) => events.handle(event, state))
-    jest.afterEach(async () => {}, HOOK_TIMEOUT_MS)
+    jest.afterEach(() => events.afterEach(), HOOK_TIMEOUT_MS)
     return jest
   }
 
