@@ -37,12 +37,9 @@ export function parseTime(text: string): bigint | undefined {
   return BigInt(whole * 1000) * NANOS_PER_MS + BigInt(fraction.padEnd(9, '0'))
 }
 
-/**
- * Returns nanoseconds since the Unix epoch. As in JavaScript, a date alone is in UTC, and a time
- * without an offset is in the local time zone.
- */
-export function epochNanos({ localNanos, hasTime, offsetNanos }: DateTime): bigint {
-  if (offsetNanos !== undefined || !hasTime) return localNanos - (offsetNanos ?? 0n)
+/** Returns nanoseconds since the Unix epoch. A date alone, and a time without an offset, are in the local time zone. */
+export function epochNanos({ localNanos, offsetNanos }: DateTime): bigint {
+  if (offsetNanos !== undefined) return localNanos - offsetNanos
   const ms = Number(localNanos / NANOS_PER_MS)
   const shiftMs = Date.parse(new Date(ms).toISOString().slice(0, -1)) - ms
   return localNanos + BigInt(shiftMs) * NANOS_PER_MS

@@ -14,9 +14,3 @@ export function parseTimeOfDay(text: string, nowMs: number): number | undefined 
   const offsetMs = Number(parsed.offsetNanos / NANOS_PER_MS)
   return new Date(nowMs + offsetMs).setUTCHours(0, 0, 0, timeMs) - offsetMs
 }
-
-/** Adds a time without a zone to a typed date, which ISO parsers would otherwise read as UTC. */
-export function withLocalMidnight(text: string): string {
-  if (!/^\d{4}(-\d\d){1,2}$/.test(text)) return text
-  return `${`${text}-01`.slice(0, 'YYYY-MM-DD'.length)}T00:00`
-}

@@ -125,7 +125,6 @@ t.test('the snippets pass a strict type check', async (t) => {
 
 /** The faults that a page shows without a client that would fire them. */
 const UNFIRED_FAULTS: Readonly<Record<string, RegExp>> = {
-  'docs/guides/testing/tls-and-users.md': /api=SaslAuthenticate .* never fired/,
   'docs/reference/testing/faults.md': /api=(Produce when=after|POST |GET |\/\*\*).* never fired/,
   'docs/reference/testing/inspection.md': /topic=odrers\) never fired/,
 }

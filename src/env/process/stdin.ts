@@ -1,9 +1,12 @@
-import { fstatSync } from 'node:fs'
+import { fstatSync, ReadStream } from 'node:fs'
 
 /** Returns the bytes of stdin. @throws Error for a directory, which Node would read as an empty input */
 export function stdinChunks(): AsyncIterable<Buffer> {
   if (isDirectory()) throw new Error('stdin is a directory')
-  return process.stdin
+  const stdin: NodeJS.ReadableStream = process.stdin
+  if (!(stdin instanceof ReadStream)) return process.stdin
+  // Destroying the stream of a file closes descriptor 0, and Node aborts if a child process then reuses it.
+  return { [Symbol.asyncIterator]: () => stdin.iterator({ destroyOnReturn: false }) }
 }
 
 function isDirectory(): boolean {

@@ -219,6 +219,24 @@ for (const signal of ['SIGINT', 'SIGTERM']) {
   })
 }
 
+t.test('produce ends by the signal if its stdin is a file', LINUX, async (t) => {
+  const topic = `topic-${topics++}`
+  const stall = broker.faults.breakpoint('Produce', 'before', { topic })
+  const command = [...SAMSA, 'produce', topic, '-b', broker.bootstrapServers]
+  const files = { 'lines.txt': 'a line\n'.repeat(500_000) }
+  const job = new Job(
+    t,
+    TERMINATED,
+    ['bash', '-c', 'exec "$@" < lines.txt', '-', ...command],
+    files,
+  )
+  await stall.waitForHits(1, { timeoutMs: 60_000 })
+  await job.interrupt()
+  await stall.stop()
+  await job.ended()
+  t.equal(job.end, 'SIGTERM', job.output)
+})
+
 t.test('the terminal of a script with a background command closes', LINUX, async (t) => {
   const situation = { ...once, signal: 'SIGHUP', target: 'terminal', caller: 'direct' } as const
   await broker.seed({ topics: { background: { records: [{ value: 'first' }] } } })

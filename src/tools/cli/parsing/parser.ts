@@ -69,6 +69,8 @@ export type ParseResult<Form> =
   | { readonly help: readonly string[] }
   | { readonly form: Form; readonly parsed: UncheckedArguments }
 
+const PATH_PLACEHOLDER = /^(FILE|DIR|DIRECTORY)$/
+
 export const HELP_OPTION: Options = { help: { short: 'h', help: 'Show this help' } }
 
 export const subcommandName = ({ words }: CommandSyntax): string | undefined => words.split(' ')[1]
@@ -111,8 +113,10 @@ export function parseCommand<Form extends CommandSyntax>(
   addCommand(root, definition, (command, form) => {
     const parsed = parsedArguments(command, written)
     if (parsed.has('help')) result = { help: commandHelp(command, form) }
-    else if (form !== undefined) result = { form, parsed }
-    else throw new UsageError(`missing subcommand: ${expectedSubcommands(definition)}`)
+    else if (form !== undefined) {
+      refuseEmptyPaths({ ...definition.common, ...form.options }, form, parsed)
+      result = { form, parsed }
+    } else throw new UsageError(`missing subcommand: ${expectedSubcommands(definition)}`)
   })
   let words = definition.name
   try {
@@ -189,6 +193,21 @@ export function optionHelp({ help, multiple }: OptionSyntax): string {
   return help.includes('(default:')
     ? help.replace('(default:', '(repeatable; default:')
     : `${help} (repeatable)`
+}
+
+/** An empty path comes from an unset variable, and would mean the current directory. @throws UsageError */
+function refuseEmptyPaths(options: Options, form: CommandSyntax, parsed: UncheckedArguments): void {
+  for (const [name, { value = '' }] of Object.entries(options)) {
+    if (PATH_PLACEHOLDER.test(value) && parsed.values(name).includes('')) {
+      throw new UsageError(`--${name}: the path is empty`)
+    }
+  }
+  const placeholders = (form.args ?? []).map(placeholderName)
+  for (const [index, text] of parsed.args.entries()) {
+    const name = placeholders[index] ?? placeholders.at(-1) ?? ''
+    if (text === '' && PATH_PLACEHOLDER.test(name))
+      throw new UsageError(`${name}: the path is empty`)
+  }
 }
 
 function parsedArguments(command: Command, written: readonly string[]): UncheckedArguments {

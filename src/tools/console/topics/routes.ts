@@ -292,6 +292,7 @@ const resendRoute = (): Route<ConsoleContext> =>
         const query = await queryOf(context, params.topic!, request)
         const { records, preview } = await selectForResend(context, query, until, abort.signal)
         await query.checkFilter()
+        query.mismatches.requireFields()
         const warnings = [...preview.warnings, ...query.mismatches.notices]
         if (confirm === undefined) return { ...preview, warnings, topicId: currentId }
         return await resendConfirmed(context, records, confirm)

@@ -112,7 +112,7 @@ export class TypeMismatches {
     return [...this.#fields]
   }
 
-  /** The paths that no tested record had. This is no error, because other records can have another schema. */
+  /** The paths that no tested record had. */
   get absentFields(): readonly string[] {
     return [...this.#fields].flatMap(([path, isFound]) => (isFound ? [] : path))
   }
@@ -139,6 +139,12 @@ export class TypeMismatches {
   /** The sentences that report the values that were not compared. */
   get notices(): readonly string[] {
     return this.messages.map((message) => `${message}; such values match only !=`)
+  }
+
+  /** For a selection that is written somewhere. @throws TypeError if no tested record had the field of a condition */
+  requireFields(): void {
+    const [path] = this.absentFields
+    if (path !== undefined) throw new TypeError(`no record has the field ${path}`)
   }
 
   /** @throws TypeError if a condition had only mismatches */

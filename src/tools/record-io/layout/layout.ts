@@ -111,7 +111,7 @@ async function textLayout(
   const prefixed = prefixedLayout(sample, given)
   if (prefixed !== undefined) return prefixed
   const isStated = (given.format ?? given.arrayField ?? given.keySeparator) !== undefined
-  if (!isStated && !isRowKnown) checkSingleDocument(sample, extension, given)
+  if (!isStated && !isRowKnown) checkSingleDocument(sample, name, given)
   const options = given.format ? given : { ...given, ...formatOf(sample, extension, given) }
   const { format, keySeparator } = options
   if (format === 'csv' || format === 'tsv') {

@@ -16,10 +16,10 @@ const AS_ONE_VALUE: Reading = {
 /** @throws ReadingError for a schema, or for a document whose array may hold the rows */
 export function checkSingleDocument(
   { text, lines, isWholeFile }: Sample,
-  extension: string,
+  name: string,
   { keyField, timestampField }: RowOptions,
 ): void {
-  if (!/^\s*\{/.test(text) || /^(jsonl|ndjson)$/.test(extension) || PRINTED_RECORDS.test(text))
+  if (!/^\s*\{/.test(text) || /\.(jsonl|ndjson)(\.gz)?$/i.test(name) || PRINTED_RECORDS.test(text))
     return
   const field = keyField ?? timestampField
   const [first, second] = new JsonSplitter(0).split(`${text}\n`)
@@ -34,7 +34,7 @@ export function checkSingleDocument(
         'the file is a schema, not data; samsa schemas register adds it to the registry'
       throw new ReadingError(problem, [AS_ONE_VALUE])
     }
-    if (field === undefined ? isRecord(json) : hasField(json, field)) return
+    if (isPipedLine(name, text) || isRow(json, field)) return
   }
   const readings = arrayReadings(text)
   if (readings.length === 0) return
@@ -45,6 +45,13 @@ export function checkSingleDocument(
     readings.push({ action: 'load it as one record', options: { rows: 'records' } })
   throw new ReadingError(problem, readings)
 }
+
+/** A job that pipes JSON Lines can have a batch of one row. */
+const isPipedLine = (name: string, text: string): boolean =>
+  name === '-' && !text.trim().includes('\n')
+
+const isRow = (json: JsonObject, field: string | undefined): boolean =>
+  field === undefined ? isRecord(json) : hasField(json, field)
 
 /** The `$schema` of an event links to its schema, and that of a schema names a dialect. */
 const isSchema = (json: JsonObject): boolean =>

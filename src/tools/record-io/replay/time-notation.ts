@@ -29,7 +29,6 @@ const WEEKDAYS = 'Sunday Monday Tuesday Wednesday Thursday Friday Saturday'.spli
 const WEEKDAY = /\b(?:mon|tues?|wed(?:nes)?|thu(?:rs?)?|fri|sat(?:ur)?|sun)(?:day)?\b/i
 const INDEXED_FORMATS = DATE_FORMATS.map((format) => new RegExp(format, 'di'))
 const PARTS = ['year', 'month', 'day', 'hour', 'minute', 'second', 'fraction', 'half'] as const
-const UTC_DATE = /^\d{4}-\d\d(-\d\d)?$/
 
 /** Reads a count of units since 1970, such as `1768471200.25`. */
 export function epochTime(text: string, unitNanos: bigint): WrittenTime {
@@ -51,11 +50,10 @@ export function epochTime(text: string, unitNanos: bigint): WrittenTime {
 export function compactDate(text: string): WrittenTime | undefined {
   const ms = compactDateMs(text)
   if (ms === undefined) return undefined
-  const isUtc = text.length === 'YYYYMMDD'.length
   return {
     ms,
     write: (next) => {
-      const iso = new Date(next + (isUtc ? 0 : localOffsetMs(next))).toISOString()
+      const iso = new Date(next + localOffsetMs(next)).toISOString()
       return iso.replace(/\D/g, '').slice(0, text.length)
     },
   }
@@ -79,16 +77,16 @@ export function dateText(given: string, order?: DateOrder): WrittenTime | undefi
 
 const localOffsetMs = (ms: number): number => -60_000 * new Date(ms).getTimezoneOffset()
 
-function offsetMs(text: string, fields: DateFields, ms: number): number {
+function offsetMs(fields: DateFields, ms: number): number {
   const zone = offsetOf(fields)
-  if (zone === 'Z' || UTC_DATE.test(text)) return 0
+  if (zone === 'Z') return 0
   if (zone === '') return localOffsetMs(ms)
   return Number(parseDateTime(`1970-01-01T00:00${zone}`)!.offsetNanos! / NANOS_PER_MS)
 }
 
 function rewrite({ input, groups, indices }: RegExpExecArray, ms: number): string {
   const fields: DateFields = groups!
-  const date = new Date(ms + offsetMs(input, fields, ms))
+  const date = new Date(ms + offsetMs(fields, ms))
   const spans = PARTS.filter((part) => fields[part] !== undefined)
     .map((part) => ({ part, start: indices!.groups![part]![0] }))
     .sort((a, b) => b.start - a.start)

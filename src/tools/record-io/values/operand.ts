@@ -150,7 +150,10 @@ export class Operand {
       return 'a date or timestamp: compare it with a valid ISO 8601 value, such as 2026-01-31 or 2026-01-31T10:00:00'
     }
     if (!bound.hasTime) {
-      return nanos < bound.localNanos ? -1 : Number(nanos >= bound.localNanos + NANOS_PER_DAY)
+      const midnight = (localNanos: bigint): bigint =>
+        isLocal ? localNanos : epochNanos({ ...bound, localNanos })
+      if (nanos < midnight(bound.localNanos)) return -1
+      return Number(nanos >= midnight(bound.localNanos + NANOS_PER_DAY))
     }
     if (!isLocal) return order(nanos, epochNanos(bound))
     if (bound.offsetNanos === undefined) return order(nanos, bound.localNanos)

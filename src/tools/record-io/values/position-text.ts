@@ -3,7 +3,7 @@
 import { parseAge } from '../../../util/age.ts'
 import { isUnsignedInteger } from '../../../util/input-values.ts'
 import { hasImpossibleDay } from '../../../util/iso-8601.ts'
-import { parseTimeOfDay, withLocalMidnight } from '../../../util/time-of-day.ts'
+import { parseTimeOfDay } from '../../../util/time-of-day.ts'
 import { timestampMs } from './timestamp.ts'
 
 export type TypedPosition =
@@ -56,7 +56,7 @@ export const resemblesTimestamp = (offset: number): boolean =>
 function timeOf(text: string, isMilliseconds: boolean, nowMs: number): number | undefined {
   if (/^\d{10}$/.test(text) && !isMilliseconds) return Number(text) * 1000
   if (/^\d{1,13}$/.test(text)) return Number(text)
-  if (DATE.test(text)) return timestampMs(withLocalMidnight(text))
+  if (DATE.test(text)) return timestampMs(text)
   const agoMs = parseAge(text.replace(/^-/, ''))
   return agoMs === undefined ? parseTimeOfDay(text, nowMs) : nowMs - agoMs
 }

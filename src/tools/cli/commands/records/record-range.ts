@@ -37,7 +37,7 @@ export function parseRange(call: ReadCall): RecordRange {
   }
   // kcat repeats the option to specify both ends.
   for (const text of call.values('from')) {
-    const part = parseFrom(isTimeOfDay(call, text, range) ? `@${text}` : text, nowMs)
+    const part = parseFrom(isTimeOfDay(call, text) ? `@${text}` : text, nowMs)
     if (part.partition !== undefined && part.partition !== (range.partition ?? part.partition)) {
       throw new UsageError(`--from ${text}: only one partition can be selected`)
     }
@@ -75,21 +75,11 @@ export function openBounds({
   return { startsAtEarliest, endsAtLatest, hasNamedEnd: startsAtEarliest && !endsAtLatest }
 }
 
-/** Whether a start such as `10:30` could be a time of day, as well as a range of offsets. */
-const isAmbiguous = (call: ReadCall, text: string): boolean =>
+/** Tests for a start such as `09:30`. With the spellings of other tools, that is a range of offsets. */
+const isTimeOfDay = (call: ReadCall, text: string): boolean =>
   call.written.some((each) => /^--from(=|$)/.test(each)) &&
   START_END.test(text) &&
   parseTimeOfDay(text, 0) !== undefined
-
-/** `10:00` cannot be a range of offsets, and `10:30` is none if there is an end time. @throws UsageError otherwise */
-function isTimeOfDay(call: ReadCall, text: string, range: RecordRange): boolean {
-  if (!isAmbiguous(call, text)) return false
-  const [start, end] = text.split(':').map(Number) as [number, number]
-  if (timesOf(range).untilMs !== undefined || start > end) return true
-  throw new UsageError(
-    `--from ${text} is ambiguous. For a time of day, write --from @${text}. For offsets, write --from ${start} --until ${end}`,
-  )
-}
 
 function parseFrom(text: string, nowMs: number): Partial<RecordRange> {
   const [, partition, offset] = PARTITION_OFFSET.exec(text) ?? []

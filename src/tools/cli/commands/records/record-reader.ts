@@ -16,6 +16,7 @@ import { FILTER_OPTIONS } from './options.ts'
 import { type RecordPrinter, recordPrinter, streamPrinter } from './record-printer.ts'
 import { parseRange, type RecordRange, selectedTimes } from './record-range.ts'
 import { RecordSelector, type SelectorMode } from './record-selector.ts'
+import { requireFields } from './required-fields.ts'
 import { DetailFinder } from './result-details.ts'
 import {
   openTransactionsIn,
@@ -128,6 +129,7 @@ async function readSelected(
   const selector = await RecordSelector.open(call, { ...mode, isSeveral: set.isSeveral })
   const reading: Reading = { ...mode, call, set, range, selector, printer }
   try {
+    if (mode.topic !== undefined) await requireFields(selector, mode.topic)
     const isTruncated = await scan(reading)
     selector.finish()
     return await printer.finish(isTruncated)

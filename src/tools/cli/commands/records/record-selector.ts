@@ -3,7 +3,7 @@ import { printJson } from '../../../../util/json.ts'
 import type { RecordModel } from '../../../admin/models.ts'
 import { byteFilter } from '../../../record-io/display/byte-filter.ts'
 import { type FindObstacle, obstacleFinder } from '../../../record-io/display/filter-obstacle.ts'
-import type { RecordFilter } from '../../../record-io/display/record-filter.ts'
+import type { Condition, RecordFilter } from '../../../record-io/display/record-filter.ts'
 import {
   type FindMatches,
   matchFinder,
@@ -85,6 +85,10 @@ export class RecordSelector {
   static async open(call: ReadCall, mode: SelectorMode): Promise<RecordSelector> {
     const filters = commandFilters(call)
     return new RecordSelector(call, mode, await SchemaSources.open(call), filters)
+  }
+
+  get conditions(): readonly Condition[] {
+    return this.filters.conditions
   }
 
   of(topic: string): TopicSelector {

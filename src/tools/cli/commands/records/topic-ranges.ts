@@ -6,6 +6,7 @@ import { withAdvice } from '../../../../util/error-message.ts'
 import { listed } from '../../../../util/format.ts'
 import { waitForMarkers } from '../../../admin/inspect/transactions.ts'
 import { END, type Position, resolvePosition, searchWarning } from '../../../admin/position.ts'
+import { hasCommittedRecord } from '../../../cluster-client/consumer/committed-records.ts'
 import {
   damageError,
   damageText,
@@ -92,16 +93,22 @@ function damagePolicy(call: ReadCall, { warn, onCorrupt = 'fail' }: ReadReports)
   }
 }
 
+interface TransactionPolicy {
+  /** The maximum time in ms to wait for the open transactions within the ranges. */
+  readonly waitMs?: number
+  /** Whether an open transaction counts only if a committed record follows it. */
+  readonly needsOnlyCommitted?: boolean
+}
+
 /**
  * Returns the range of each selected partition. It is empty if it starts after its end.
  *
- * @param waitMs the maximum time to wait for the open transactions within the ranges
  * @throws KafkaError, UsageError
  */
 export async function resolveRanges(
   reader: TopicReader,
   range: RecordRange,
-  waitMs = 0,
+  { waitMs = 0, needsOnlyCommitted = false }: TransactionPolicy = {},
 ): Promise<PartitionRange[]> {
   const { clock } = reader.brokers
   const deadlineMs = clock.monotonicMs() + waitMs
@@ -114,7 +121,8 @@ export async function resolveRanges(
   // The starts are fixed too, so that records which are deleted during the wait are reported.
   const lookups = await lookUpBounds(reader, range, ends)
   for (;;) {
-    const ranges = await rangesWithin(reader, range, lookups, stableEnds)
+    let ranges = await rangesWithin(reader, range, lookups, stableEnds)
+    if (needsOnlyCommitted) ranges = await withoutTrailingTransactions(reader, ranges, ends)
     if (!ranges.some((each) => each.hasOpenTransaction) || clock.monotonicMs() >= deadlineMs) {
       warnAboutOpenEnds(reader, endOf(range), ranges, [ends, stableEnds])
       return ranges
@@ -122,6 +130,21 @@ export async function resolveRanges(
     await pause(clock, TRANSACTION_POLL_MS)
     stableEnds = await readableEnds(reader, ends)
   }
+}
+
+/** Clears `hasOpenTransaction` of the ranges that have every committed record before `ends`. */
+function withoutTrailingTransactions(
+  { brokers, topicId }: TopicReader,
+  ranges: readonly PartitionRange[],
+  ends: Offsets,
+): Promise<PartitionRange[]> {
+  const check = async (range: PartitionRange): Promise<PartitionRange> => {
+    if (!range.hasOpenTransaction) return range
+    const { topic, partition, to: from } = range
+    const rest = { topic, partition, from, to: offsetIn(ends, topic, partition) }
+    return { ...range, hasOpenTransaction: await hasCommittedRecord(brokers, rest, topicId) }
+  }
+  return Promise.all(ranges.map(check))
 }
 
 /** The offsets of each partition, and the part of them in which its start is searched. */

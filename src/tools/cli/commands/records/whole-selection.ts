@@ -35,7 +35,9 @@ export async function openSelection(
   const { brokers } = await call.kafka()
   const reader = await TopicReader.open(brokers, { ...options, topic: call.args[0]! })
   const waitMs = isStrict && awaitsTransactions ? RETRY_TIMEOUT_MS : 0
-  const ranges = await resolveRanges(reader, range, waitMs)
+  // A range with an end can be archived and then trimmed, so it also needs the records that are not yet committed.
+  const needsOnlyCommitted = isStrict && range.until === undefined
+  const ranges = await resolveRanges(reader, range, { waitMs, needsOnlyCommitted })
   return { reader, ranges: ranges.map((each) => ({ ...each, ...openBounds(range) })) }
 }
 

@@ -25,7 +25,9 @@ export interface LinkedView {
 /** Parses milliseconds or a date. The server rejects NaN. */
 function timeOf(text: string | undefined): number | undefined {
   if (text === undefined) return undefined
-  return /^-?\d+$/.test(text) ? Number(text) : Date.parse(text)
+  if (/^-?\d+$/.test(text)) return Number(text)
+  // Without a time, JavaScript would read a date in UTC.
+  return Date.parse(text.replace(/^\d{4}-\d\d-\d\d$/, '$&T00:00'))
 }
 
 /** Reads the view from a URL. The server rejects unknown places, operators and deserializers. */

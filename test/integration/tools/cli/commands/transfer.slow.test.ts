@@ -324,6 +324,7 @@ test('an export that an open transaction blocks keeps the previous file', async 
   await source.seed({
     topics: { t: { records: [{ value: 'a' }, { value: 'b', transaction: 'open' }] } },
   })
+  await source.topic('t').produce('c')
   writeFileSync(file, 'previous')
   // This shortens the wait for the transaction.
   const clock = { ...systemClock, monotonicMs: () => 10 * systemClock.monotonicMs() }
