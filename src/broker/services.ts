@@ -11,6 +11,7 @@ import type { Authorizer } from '../security/authorizer.ts'
 import type { LogManager } from '../storage/directories/log-manager.ts'
 import type { DeletedTopics } from './cluster/deleted-topics.ts'
 import type { DynamicBrokerConfig } from './config/dynamic-broker-config.ts'
+import type { ConsumedTopics } from './fetch/consumed-topics.ts'
 import type { FetchSessionCache } from './fetch/fetch-session-cache.ts'
 import type { ReplicaManager } from './replica-manager.ts'
 import type { SchemaValidator } from './schema-validator.ts'
@@ -54,6 +55,7 @@ export interface BrokerServices {
   readonly partitionsToTxn: AddPartitionsToTxnManager
   readonly telemetry: ClientTelemetry
   readonly fetchSessions: FetchSessionCache
+  readonly consumedTopics: ConsumedTopics
   /** In-flight share group records of the partitions that this broker leads. */
   readonly shares: SharePartitions
   readonly shareSessions: ShareSessions

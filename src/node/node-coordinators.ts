@@ -3,6 +3,7 @@ import { LiveMetadata } from '../broker/cluster/live-metadata.ts'
 import type { OtherBrokers } from '../broker/cluster/other-brokers.ts'
 import type { DynamicBrokerConfig } from '../broker/config/dynamic-broker-config.ts'
 import { CoordinatorPublisher } from '../broker/coordinator-publisher.ts'
+import { ConsumedTopics } from '../broker/fetch/consumed-topics.ts'
 import { LeadersLatestOffsets } from '../broker/fetch/latest-offsets.ts'
 import { GroupCoordinatorPublisher } from '../broker/groups/group-coordinator-publisher.ts'
 import { GroupMetadataView } from '../broker/groups/group-metadata-view.ts'
@@ -54,6 +55,7 @@ export interface NodeCoordinatorsOptions {
 /** The coordinators of a node, wired to each other. */
 export interface NodeCoordinators extends NodeShareStates {
   readonly groups: GroupCoordinator
+  readonly consumedTopics: ConsumedTopics
   readonly transactions: TransactionCoordinator
   readonly transactionMarkers: TransactionMarkers
   readonly partitionsToTxn: AddPartitionsToTxnManager
@@ -76,6 +78,15 @@ function groupCoordinator(
     sharePersister,
     latestOffsets: new LeadersLatestOffsets({ nodeId, metadata, replicas, brokers, logger }),
   })
+}
+
+function consumedTopicsOf(
+  { nodeId, brokersFor }: NodeCoordinatorsOptions,
+  metadata: MetadataImage,
+  { partitions }: GroupCoordinator,
+): ConsumedTopics {
+  const brokers = brokersFor('consumed-topics')
+  return new ConsumedTopics({ nodeId, metadata, groups: partitions, brokers })
 }
 
 /** Creates the coordinators and subscribes them to leadership changes. The replica manager must be subscribed first. */
@@ -137,7 +148,15 @@ export function startCoordinators(options: NodeCoordinatorsOptions): NodeCoordin
     }),
   )
   const shareStates = startShareStates(options, metadata, partitionsToTxn)
-  return { groups, transactions, transactionMarkers, partitionsToTxn, ...shareStates }
+  const consumedTopics = consumedTopicsOf(options, metadata, groups)
+  return {
+    groups,
+    consumedTopics,
+    transactions,
+    transactionMarkers,
+    partitionsToTxn,
+    ...shareStates,
+  }
 }
 
 /** This node's share coordinator, and the persister that reaches the share coordinators of all nodes. */

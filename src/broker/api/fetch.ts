@@ -1,7 +1,7 @@
 import type { Disk } from '../../env/disk/disk.ts'
 import type { Logger } from '../../env/logger.ts'
 import type { Executor } from '../../env/threads/executor.ts'
-import type { Clocks } from '../../env/time/clock.ts'
+import type { Clocks, Timer } from '../../env/time/clock.ts'
 import { yieldToEventLoop } from '../../env/time/scheduler.ts'
 import type { MetadataImage } from '../../metadata/image.ts'
 import {
@@ -26,6 +26,7 @@ import {
 import { isPromise } from '../../util/is-promise.ts'
 import type { DynamicBrokerConfig } from '../config/dynamic-broker-config.ts'
 import { CurrentLeaders } from '../current-leader.ts'
+import type { ConsumedTopics } from '../fetch/consumed-topics.ts'
 import { DelayedFetch } from '../fetch/delayed-fetch.ts'
 import { downConvert } from '../fetch/down-conversion.ts'
 import { type FetchContext, fetchContext } from '../fetch/fetch-context.ts'
@@ -38,6 +39,7 @@ import {
   toTopicResponses,
 } from '../fetch/fetch-partition.ts'
 import { type FetchedData, FetchReader } from '../fetch/fetch-reader.ts'
+import { INITIAL_EPOCH } from '../fetch/fetch-session.ts'
 import { type FetchSessionCache, NO_SESSION_ID } from '../fetch/fetch-session-cache.ts'
 import { IdleFetches } from '../fetch/idle-fetches.ts'
 import type { ReadConditions } from '../fetch/idle-partitions.ts'
@@ -73,6 +75,7 @@ export interface FetchServices {
   readonly clocks: Clocks
   readonly logger: Logger
   readonly fetchSessions: FetchSessionCache
+  readonly consumedTopics: Pick<ConsumedTopics, 'check'>
 }
 
 interface FetchResources extends FetchServices {
@@ -267,12 +270,13 @@ class Fetch {
 
   /** Waits for more data and then reads again. The first read has already been released. */
   #wait({ positions }: FetchedData): Promise<HandlerResponse<FetchResponseData>> {
-    const { replicas, idle } = this.services
+    const { replicas } = this.services
     const { peer, fetchControl } = this.requestContext
     const { endListeners } = peer
     return new Promise((resolve, reject) => {
       const stopListening = (): void => {
         endListeners.delete(onEnd)
+        earlyEnd?.cancel()
         if (fetchControl) fetchControl.onMustRespond = undefined
       }
       const { purgatory } = replicas
@@ -301,9 +305,33 @@ class Fetch {
       }
       endListeners.add(onEnd)
       if (fetchControl) fetchControl.onMustRespond = onEnd
-      const maxWaitMs = this.#follower ? this.request.maxWaitMs : idle.waitMs(peer, this.request)
+      const earlyEnd = this.#follower ? undefined : this.#scheduleEarlyEnd(onEnd)
+      const { maxWaitMs } = this.request
       const stopWaiting = purgatory.tryCompleteElseWatch(operation, operation.partitions, maxWaitMs)
     })
+  }
+
+  /**
+   * Ends the idle fetch of a client that will fetch again: it continues a session, or a group member consumes one of
+   * its topics. Any other client can have sent a single Fetch, and would take an early response for a timeout.
+   */
+  #scheduleEarlyEnd(end: () => void): Timer | undefined {
+    const { idle, consumedTopics, clocks } = this.services
+    const waitMs = idle.waitMs(this.requestContext.peer, this.request)
+    if (waitMs >= this.request.maxWaitMs) return undefined
+    if (this.request.sessionEpoch > INITIAL_EPOCH) return clocks.pacing.after(waitMs, end)
+    let timer: Timer | undefined
+    let isCancelled = false
+    const topics = new Set(this.#readable.map(({ topic }) => topic!))
+    consumedTopics.check([...topics], () => {
+      if (!isCancelled) timer ??= clocks.pacing.after(waitMs, end)
+    })
+    return {
+      cancel: () => {
+        isCancelled = true
+        timer?.cancel()
+      },
+    }
   }
 
   async #readAndRespond(): Promise<HandlerResponse<FetchResponseData>> {

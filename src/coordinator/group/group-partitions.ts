@@ -213,7 +213,7 @@ export class GroupPartitions {
     const { groupId, memberId, instanceId = null } = request
     const notify = (memberId: string, step: 'beforeJoin' | 'afterJoin'): void => {
       const run = ({ connections }: GroupStateMachine): Outcome<void> => {
-        connections[step](groupId, instanceId)
+        connections[step](groupId, memberId, instanceId)
         return EMPTY_OUTCOME
       }
       // The join itself reports an unavailable coordinator.

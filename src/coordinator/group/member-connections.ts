@@ -61,6 +61,8 @@ class GroupConnections {
   readonly members = new Map<string, Member>()
   readonly removed = new Set<string>()
   hasReportedLoaded = false
+  /** Whether a static member has returned since the last new member joined. */
+  sparesStaticMembers = false
   suspendedUntilMs = Number.NEGATIVE_INFINITY
   lastJoinMs = Number.NEGATIVE_INFINITY
 }
@@ -73,6 +75,8 @@ class GroupConnections {
  * A closed connection does not prove that a client has exited: kafka-go reconnects in every
  * rebalance. A member therefore gets time to reconnect, and if a removed member returns, its group
  * falls back to session timeouts. Otherwise, its next join could remove another live member.
+ *
+ * Static members are expected to be absent, so one that returns removes no other.
  */
 export class MemberConnections {
   readonly #groups = new WeakMap<AnyGroup, GroupConnections>()
@@ -103,18 +107,20 @@ export class MemberConnections {
       if (!hasWarned || !hasMember(found.group, memberId)) return []
       const session = this.services.context.timers.progress(sessionTimer(found.group, memberId))
       const disconnectedMs = this.disconnectedForMs(groupId, memberId) ?? 0
-      return session ? { memberId, disconnectedMs, session, advice: this.#advice } : []
+      return session ? { memberId, disconnectedMs, session, advice: this.#advice(found.state) } : []
     })
   }
 
   /** Reports an expired session if the member is still connected, or if a join has waited for it. */
   sessionExpired(groupId: string, memberId: string, timeoutMs: number): void {
-    const { group, state } = this.#find(groupId) ?? {}
-    const member = state?.members.get(memberId)
-    if (group === undefined || member === undefined || state?.removed.has(memberId)) return
+    const found = this.#find(groupId)
+    if (found === undefined) return
+    const { group, state } = found
+    const member = state.members.get(memberId)
+    if (member === undefined || state.removed.has(memberId)) return
     if (!member.hasWarned && [...member.peers].every(({ hasEnded }) => hasEnded)) return
     const detail = member.hasWarned
-      ? `Its client had disconnected, and the group waited for it. ${this.#advice}`
+      ? `Its client had disconnected, and the group waited for it. ${this.#advice(state)}`
       : 'Its client was still connected'
     const text = `The session of member ${memberId} in group ${groupId} expired: no heartbeat arrived within the session timeout of ${timeoutMs} ms. ${detail}`
     if (member.hasWarned) this.incidents.add(group, 'disconnected-member', text)
@@ -123,7 +129,7 @@ export class MemberConnections {
     if (peer === undefined) return
     this.expired.add({ groupId, memberId, timeoutMs, peer })
     // A member of the newer protocols rejoins with the same id.
-    state?.members.delete(memberId)
+    state.members.delete(memberId)
   }
 
   /**
@@ -162,12 +168,14 @@ export class MemberConnections {
   }
 
   /** Removes the members that are already overdue, because they could cause a join to be rejected. */
-  beforeJoin(groupId: string, instanceId: string | null): void {
+  beforeJoin(groupId: string, memberId: string, instanceId: string | null): void {
     const found = this.#find(groupId)
     if (found === undefined) return
     const { group, state } = found
     state.lastJoinMs = this.#nowMs
     const former = predecessor(group, instanceId)
+    if (former !== undefined) state.sparesStaticMembers = true
+    else if (!hasMember(group, memberId)) state.sparesStaticMembers = false
     const isRemoving = this.#isRemoving(state)
     // UNRELEASED_INSTANCE_ID is fatal for the successor, so this member gets no time to reconnect.
     if (former?.isBlocking && this.disconnectedForMs(groupId, former.memberId) !== undefined) {
@@ -212,10 +220,6 @@ export class MemberConnections {
     const found = this.#find(groupId)
     if (found === undefined) return false
     const { group, state } = found
-    const isRemoving = this.#isRemoving(state)
-    const timeoutMs = isRemoving
-      ? this.services.config.disconnectedMemberTimeoutMs
-      : WARNING_DELAY_MS
     const isWaiting = isRebalancing(group)
     const sinceJoinMs = this.#nowMs - state.lastJoinMs
     let mayReconnect = false
@@ -225,6 +229,11 @@ export class MemberConnections {
       if (elapsedMs === undefined || memberId === exceptMemberId) continue
       // No join waits for a member that disconnected after the rebalance.
       if (!isWaiting && elapsedMs < sinceJoinMs) continue
+      const isSpared = state.sparesStaticMembers && isStatic(group, memberId)
+      const isRemoving = this.#isRemoving(state) && !isSpared
+      const timeoutMs = isRemoving
+        ? this.services.config.disconnectedMemberTimeoutMs
+        : WARNING_DELAY_MS
       if (elapsedMs < timeoutMs) mayReconnect = true
       else if (isRemoving) this.#remove(group, state, memberId)
       // A share group is always stable, but assigns partitions to the disconnected member.
@@ -278,7 +287,7 @@ export class MemberConnections {
       : ''
     logger.warn(
       {},
-      `${describeWait(group, memberId, session)}: its client has disconnected. ${rejection}${this.#advice}`,
+      `${describeWait(group, memberId, session)}: its client has disconnected. ${rejection}${this.#advice(state)}`,
     )
   }
 
@@ -286,9 +295,11 @@ export class MemberConnections {
     return this.services.config.disconnectedMemberTimeoutMs >= 0 && this.#nowMs >= suspendedUntilMs
   }
 
-  get #advice(): string {
-    return this.services.config.disconnectedMemberTimeoutMs < 0
-      ? 'In development, the profile fast (--profile fast) avoids this wait'
+  #advice(state: GroupConnections): string {
+    if (this.services.config.disconnectedMemberTimeoutMs < 0)
+      return 'In development, the profile fast (--profile fast) avoids this wait'
+    return this.#isRemoving(state)
+      ? 'It is not removed earlier, because it is a static member and no new member has joined'
       : 'It is not removed earlier, because another disconnected member of this group was still running'
   }
 
@@ -323,6 +334,11 @@ function sessionTimer(group: AnyGroup, memberId: string): TimerId {
 function hasMember(group: AnyGroup, memberId: string): boolean {
   if (!(group instanceof ClassicGroup)) return group.members.has(memberId)
   return group.member(memberId) !== undefined || group.pendingJoins.has(memberId)
+}
+
+function isStatic(group: AnyGroup, memberId: string): boolean {
+  if (group instanceof ClassicGroup) return Boolean(group.member(memberId)?.groupInstanceId)
+  return Boolean(group.members.get(memberId)?.instanceId)
 }
 
 function isRebalancing(group: AnyGroup): boolean {

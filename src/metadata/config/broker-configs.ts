@@ -54,12 +54,12 @@ export const samsaConfigs = {
   }),
   'samsa.fetch.idle.wait.ms': int(-1, 'LOW', {
     description:
-      "Time after which a consumer's Fetch or ShareFetch returns without records, unless it requests more than 1 byte. It grows to 750 ms while the connection stays idle. -1 waits as long as the client requests.",
+      "Time after which a consumer's Fetch or ShareFetch returns without records, unless it requests more than 1 byte. A Fetch must continue a fetch session, or a group member must consume one of its topics. The time grows to 750 ms while the connection stays idle. -1 waits as long as the client requests.",
     validator: atLeast(-1),
   }),
   'samsa.group.disconnected.member.timeout.ms': int(-1, 'LOW', {
     description:
-      'Time after its client has closed its connections from which a group member is removed when another member joins. -1 waits for the session timeout.',
+      'Time after its client has closed its connections from which a group member is removed when another member joins. A static member that returns removes no other static member. -1 waits for the session timeout.',
     validator: atLeast(-1),
   }),
   'samsa.group.join.heartbeat.interval.ms': int(-1, 'LOW', {

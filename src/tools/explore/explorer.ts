@@ -43,7 +43,6 @@ import {
   type TrialRecord,
   type TrialSetup,
 } from './trial/trial.ts'
-import { IDLE_WAIT } from './trial/trial-brokers.ts'
 import {
   type Assessment,
   assess,
@@ -82,10 +81,6 @@ const MAX_UNDISTURBED = 4
 const CONTROL_SPLIT_MS = 1500
 
 const NOT_REPEATED = 'The loss did not occur in every repetition, so a replay may pass'
-const FULL_POLLS =
-  'The undisturbed test failed with short idle fetches and passed with full long polls, which the other trials then used. Specify --profile test to start with them'
-const shortPollsNote = (profile: string): string =>
-  `The profile ${profile} ends idle fetches early. If the test depends on a long poll, use --profile test`
 
 class Interrupted extends Error {}
 
@@ -169,7 +164,7 @@ class Explorer {
   readonly #undisturbed: TrialRecord[] = []
   #candidates: Candidates | undefined
   #patience: Patience | undefined
-  private setup: TrialSetup
+  private readonly setup: TrialSetup
 
   constructor(setup: TrialSetup) {
     this.setup = setup
@@ -238,32 +233,10 @@ class Explorer {
 
   /** @throws Broken if there is nothing to explore */
   async #runBaseline(): Promise<TrialRecord> {
-    const trial = await this.#runUndisturbed('baseline')
+    const trial = await this.#trial('baseline', [])
     this.#addWarnings(trial)
     if (trial.status !== 0 || trial.steps.length === 0) throw new Broken(explainBroken(trial))
     return trial
-  }
-
-  /** Repeats a failed run with full long polls, and retains them if the test passes only with them. */
-  async #runUndisturbed(purpose: ExploreTrial['purpose']): Promise<TrialRecord> {
-    const given = this.setup
-    const first = await this.#trial(purpose, [])
-    if (first.status === 0 || !first.hasPolled || given.config?.[IDLE_WAIT] !== undefined)
-      return first
-    if (given.profile === 'fast' || given.profile === 'ci')
-      this.#notes.add(shortPollsNote(given.profile))
-    if (given.profile !== undefined) return first
-    const withFullPolls = { ...given, config: { ...given.config, [IDLE_WAIT]: '-1' } }
-    this.setup = withFullPolls
-    const second = await this.#trial(purpose, [])
-    this.setup = given
-    if (second.status !== 0) return second
-    // A test that now passes with short fetches is flaky.
-    const third = await this.#trial('control', [])
-    if (third.status === 0) return first
-    this.setup = withFullPolls
-    this.#notes.add(FULL_POLLS)
-    return second
   }
 
   async #replay(plan: Plan): Promise<void> {
@@ -273,15 +246,7 @@ class Explorer {
     if (trial.skipReason !== undefined)
       throw new Broken(explainBroken(trial, `The disturbance does not apply: ${trial.skipReason}.`))
     if (trial.status === 0) return
-    if (this.#baseline === undefined && (trial.fired.length > 0 || trial.hasPolled)) {
-      await this.#runUndisturbed('control')
-      if (this.#notes.has(FULL_POLLS) && this.#baseline !== undefined) {
-        // The first attempt failed because of its short fetches.
-        this.#trials[0] = { ...this.#trials[0]!, purpose: 'control' }
-        this.setup.onTrial?.(this.#trials[0])
-        return this.#replay(plan)
-      }
-    }
+    if (this.#baseline === undefined && trial.fired.length > 0) await this.#trial('control', [])
     if (trial.fired.length === 0) throw new Broken(explainBroken(trial))
     if (this.#baseline === undefined) this.#notes.add('The test also fails without a disturbance')
     const assessment = await this.#assess(trial)

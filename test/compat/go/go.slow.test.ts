@@ -101,6 +101,8 @@ const EXPECTED: Record<string, Record<string, unknown>> = {
     transactions: { ...TRANSACTIONS, aborted: true, all: true, fenced: 'PRODUCER_FENCED' },
     old_transactions: { ...TRANSACTIONS, aborted: true, all: true, fenced: 'PRODUCER_FENCED' },
   },
+  // Each call sends one Fetch, which must wait for a later record.
+  'kafka-go': { read_message: { value: 'late' }, fetch: { value: 'late' } },
   // sarama reports numeric error codes.
   sarama: {
     codecs: { same: true },

@@ -1,5 +1,5 @@
 // Runs a client scenario and prints its result as JSON.
-// Usage: compat BOOTSTRAP franz-go|sarama SCENARIO TOPIC
+// Usage: compat BOOTSTRAP franz-go|kafka-go|sarama SCENARIO TOPIC
 package main
 
 import (
@@ -32,6 +32,10 @@ var scenarios = map[string]map[string]scenario{
 		"share_group":      franzShareGroup,
 		"transactions":     franzTransactions,
 		"old_transactions": franzOldTransactions,
+	},
+	"kafka-go": {
+		"read_message": kafkaGoReadMessage,
+		"fetch":        kafkaGoFetch,
 	},
 	"sarama": {
 		"codecs":  saramaCodecs,

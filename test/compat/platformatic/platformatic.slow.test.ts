@@ -51,6 +51,7 @@ const EXPECTED: Record<string, unknown> = {
     gone: ['GROUP_ID_NOT_FOUND'],
   },
   offsets: { ends: [0, 5], from: ['3', '4'] },
+  single_fetch: { values: ['late'] },
   admin: {
     again: ['TOPIC_ALREADY_EXISTS'],
     grown: null,

@@ -111,7 +111,7 @@ t.test('the timeline shows the write of a process that has exited', async (t) =>
   )
 })
 
-t.test('a test that depends on a long poll can be searched and replayed', async (t) => {
+t.test('a test that depends on a long poll can be explored with the profile test', async (t) => {
   const test = node(`import { Kafka } from 'kafkajs'
     const kafka = new Kafka({ brokers: [process.env.KAFKA_BOOTSTRAP_SERVERS] })
     const producer = kafka.producer()
@@ -125,8 +125,8 @@ t.test('a test that depends on a long poll can be searched and replayed', async 
     await consumer.run({ eachMessage: () => process.exit(0) })`)
   const id = 'error-after:Produce:results:1'
   for (const selection of [{ only: [id] }, { replay: id }]) {
-    const result = await explore({ test, seed: correct.seed, ...selection })
-    assertMatch(t, result, { outcome: 'passed', inconclusive: [], notes: [/full long polls/] })
+    const result = await explore({ test, seed: correct.seed, profile: 'test', ...selection })
+    assertMatch(t, result, { outcome: 'passed', inconclusive: [] })
     t.match(result.trials.at(-1), { id, result: 'passed' })
   }
 })

@@ -96,6 +96,7 @@ export class DataPlane {
   readonly authorizer = allowEverything
   readonly random: Random = seededRandom(11)
   readonly fetchSessions: ReturnType<typeof newFetchSessions>
+  readonly consumedTopics = { check: (): void => {} }
   readonly metadata: MetadataState
   readonly replicas: ReplicaManager
   /** The test starts this with a controller of its choice. */

@@ -278,7 +278,8 @@ export class ClassicGroup {
     if (!this.usesConsumerProtocol) return undefined
     if (this.size === 0) return NO_TOPICS
     if (this.protocolName === undefined) return undefined
-    return subscribedTopics(this.#members.values(), this.protocolName)
+    const { protocolName } = this
+    return subscribedTopics(this.#members.values().map((member) => member.metadata(protocolName)))
   }
 
   #put(member: ClassicMember): void {
@@ -320,15 +321,11 @@ function restoredMember(
 const VERSION_SIZE = 2
 
 /** Returns the union of the members' subscribed topics, or undefined if one cannot be parsed. */
-function subscribedTopics(
-  members: Iterable<ClassicMember>,
-  protocolName: string,
-): ReadonlySet<string> | undefined {
+export function subscribedTopics(subscriptions: Iterable<Buffer>): ReadonlySet<string> | undefined {
   const topics = new Set<string>()
   try {
-    for (const member of members) {
+    for (const metadata of subscriptions) {
       // Every version starts with the fields of version 0, so newer versions can be read too.
-      const metadata = member.metadata(protocolName)
       const { value } = decode(ConsumerProtocolSubscription, 0, metadata, VERSION_SIZE)
       for (const topic of value.topics) topics.add(topic)
     }

@@ -8,7 +8,6 @@ import { needsCluster, type Plan } from '../planning/plan.ts'
 import { SERVICE_LISTENER } from './probe.ts'
 
 export const PARTITION_FACTOR = 3
-export const IDLE_WAIT = 'samsa.fetch.idle.wait.ms'
 const MAX_WARNINGS = 10
 /** Members of consumer groups (KIP-848) learn of a rebalance only from a heartbeat. */
 const CONFIG = {
@@ -19,7 +18,7 @@ const CONFIG = {
  * Lets consumers close and rejoin without waiting for a long poll, as in the profile `fast`. That profile's group
  * settings would change which member or heartbeat a disturbance affects.
  */
-const SHORT_FETCHES = { [IDLE_WAIT]: '25' }
+const SHORT_FETCHES = { 'samsa.fetch.idle.wait.ms': '25' }
 /** A busy machine must not cause elections that are not in the plan, and replicas must follow a move quickly. */
 const CLUSTER_CONFIG = {
   'broker.session.timeout.ms': '30000',

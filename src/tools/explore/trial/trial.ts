@@ -71,8 +71,6 @@ export interface TrialRecord extends Observation {
   readonly samples: Traffic['samples']
   /** Whether the test started brokers of its own. */
   readonly isAttached: boolean
-  /** Whether any client has sent a fetch to the brokers of the trial. */
-  readonly hasPolled: boolean
   readonly skipReason: string | undefined
   readonly stops: readonly ServiceStop[]
   /** Present if a service was watched after a failure, or after a test that passed with missing results. */
@@ -306,9 +304,6 @@ class Trial {
       mayCommitInBackground: probe.traffic.commitTimer.runsInBackground,
       samples: probe.traffic.samples,
       isAttached: attached.length > 0,
-      hasPolled: this.broker.parts.instruments.journal
-        .entries()
-        .some(({ api }) => api === 'Fetch' || api === 'ShareFetch'),
       skipReason: probe.skipReason,
       stops: [...(stops ?? [])],
       aftermath,

@@ -1,5 +1,6 @@
 // Runs a client scenario and prints its result as JSON.
 // Usage: node scenarios.mjs BOOTSTRAP SCENARIO TOPIC
+import { setTimeout as sleep } from 'node:timers/promises'
 import {
   Admin,
   Consumer,
@@ -273,6 +274,27 @@ const scenarios = {
       listed,
       gone: await errorsOf(admin.deleteTopics({ topics: [topic] })),
     }
+  },
+
+  /** `consumer.fetch` sends one Fetch, which must wait for a later record. */
+  async single_fetch() {
+    await create(1)
+    const consumer = consumerOf({ maxWaitTime: 10_000 })
+    const { id, partitions } = (await consumer.metadata({ topics: [topic] })).topics.get(topic)
+    const [{ leader, leaderEpoch }] = partitions
+    const position = {
+      partition: 0,
+      currentLeaderEpoch: leaderEpoch,
+      fetchOffset: 0n,
+      lastFetchedEpoch: -1,
+      partitionMaxBytes: 1e6,
+    }
+    const [{ responses }] = await Promise.all([
+      consumer.fetch({ node: leader, topics: [{ topicId: id, partitions: [position] }] }),
+      sleep(1000).then(() => producerOf().send({ messages: [{ topic, key: 'k', value: 'late' }] })),
+    ])
+    const batches = responses[0]?.partitions[0].records ?? []
+    return { values: batches.flatMap(({ records }) => records.map(({ value }) => `${value}`)) }
   },
 
   async errors() {

@@ -115,6 +115,7 @@ export class TestBroker {
       authorizer: allowEverything,
       config,
       clocks,
+      consumedTopics: { check: (): void => {} },
       fetchSessions: newFetchSessions({ config, clocks, random }),
       logger: silentLogger,
     }
