@@ -6,7 +6,7 @@
 // PART depends on the benchmark:
 // - groups: classic, consumer, streams, large-consumer or large-streams
 // - loop: recompression, compaction, deletion, segments, partitions, group or floor
-// - defaults: kafkajs, kafka-go, java, librdkafka, second-member or restart
+// - defaults: kafkajs, kafka-go, sarama, java, streams, librdkafka, second-member or restart
 // - diagnosis: half (of the topics and groups), double (the partitions), live or lagging
 // - idle: replication or consumer
 // - codecs: the producer's codec, such as zstd

@@ -16,6 +16,8 @@ const PARTITIONS = 2
 const TIMEOUT_MS = 70_000
 /** Time in ms after which a client is only waiting for a timeout, so that the next one can start. */
 const BUSY_MS = 1500
+/** The rows that run in a JVM of their own, one scenario at a time. */
+const JAVA_ROWS = ['java', 'streams']
 const KAFKAJS = 'bench/benchmarks/defaults/kafkajs.mjs'
 
 /** Runs a scenario. Its output starts with the duration in ms. */
@@ -84,11 +86,11 @@ async function measureAll(
   for (let round = amount(0, 1); round <= rounds; round++) {
     for (const [row, scenario] of scenarios) {
       for (const peer of peers) {
-        if (row === 'java' && withoutJava.has(peer)) continue
+        const isJava = JAVA_ROWS.includes(row)
+        if (isJava && withoutJava.has(peer)) continue
         const ms = measure(peer, scenario, `${row}-${round}`)
         results.push({ peer, row, round, ms })
-        // The Java scenarios share a JVM, which runs one at a time.
-        if (row !== 'java') await Promise.race([ms, sleep(BUSY_MS)])
+        if (!isJava) await Promise.race([ms, sleep(BUSY_MS)])
         else if ((await ms) === undefined) withoutJava.add(peer)
       }
     }
@@ -99,22 +101,31 @@ async function measureAll(
   }
 }
 
-/** Measures how long clients with default settings wait. samsa alone runs only the kafkajs and kafka-go rows. */
+/** Measures how long clients with default settings wait. samsa alone runs only the rows of kafkajs, kafka-go and sarama. */
 export const defaultClients: Benchmark = async (options) => {
   const { directory, rounds, only, tunedKafka } = options
   const go = await compileGo(directory, tunedKafka !== undefined)
-  let java: ChildProcessWithoutNullStreams | undefined
-  let readJava: (() => Promise<string>) | undefined
+  const jvms: ChildProcessWithoutNullStreams[] = []
+  const inJvm = (name: string, ...args: string[]): Scenario => {
+    let java: ChildProcessWithoutNullStreams | undefined
+    let read: (() => Promise<string>) | undefined
+    return (address, topic) => {
+      if (java === undefined) {
+        java = spawnTool({ mainClass: `bench/benchmarks/defaults/${name}.java` }, args, [])
+        jvms.push(java)
+      }
+      read ??= lineReader(java)
+      java.stdin.write(`${address} ${topic}\n`)
+      return read()
+    }
+  }
   const all: Record<string, Scenario> = {
     kafkajs: command(process.execPath, KAFKAJS, 'test'),
     'kafka-go': command(go, '-test.run=TestDefaultKafkaGo'),
+    sarama: command(go, '-test.run=TestDefaultSarama'),
     ...(tunedKafka && {
-      java: (address, topic) => {
-        java ??= spawnTool({ mainClass: 'bench/benchmarks/defaults/DefaultClient.java' }, [], [])
-        readJava ??= lineReader(java)
-        java.stdin.write(`${address} ${topic}\n`)
-        return readJava()
-      },
+      java: inJvm('DefaultClient'),
+      streams: inJvm('DefaultStreams', join(directory, 'streams')),
       librdkafka: command(go, '-test.run=TestDefaultLibrdkafka'),
       'second-member': command(go, '-test.run=TestSecondMember'),
     }),
@@ -137,7 +148,7 @@ export const defaultClients: Benchmark = async (options) => {
     }
     await measureAll(peers, new Map(rows.map((row) => [row, all[row]!])), options)
   } finally {
-    java?.kill()
+    for (const java of jvms) java.kill()
     for (const peer of peers) await peer.stop()
   }
 }

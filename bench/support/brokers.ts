@@ -86,7 +86,8 @@ async function startSamsa(
       ...settings,
       ...options,
     ],
-    { stdio: 'ignore', env: ENVIRONMENT },
+    // A comparison with Apache Kafka needs its settings, unless the options select another profile.
+    { stdio: 'ignore', env: { ...ENVIRONMENT, SAMSA_PROFILE: 'kafka' } },
   )
   return contender(name, startedNs, child, port, (signal) => terminate(child, signal))
 }
