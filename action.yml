@@ -14,7 +14,7 @@ inputs:
     description: Control API port on localhost; 0 picks a free port
     default: '9080'
   profile:
-    description: Default settings, one of test (no production delays), fast (test with shorter waits for consumers), strict (test with Kafka's transient errors), ci (fast and strict) or kafka (Apache Kafka's defaults). If empty, SAMSA_PROFILE or the project file selects it, and otherwise it is test
+    description: Default settings, such as fast (short waits for consumers), ci (fast with Kafka's transient errors) or kafka (Apache Kafka's defaults). If empty, SAMSA_PROFILE or the project file selects it, and otherwise it is fast
     default: ''
   seed:
     description: Seed file with initial topics, records and offsets (YAML, JSON, JSONL or CSV)
@@ -65,7 +65,7 @@ runs:
         # The log can contain a token.
         rm -f "$log"
         (umask 077 && : > "$log")
-        if [[ -z $PROFILE$PROJECT${SAMSA_PROFILE-} ]]; then PROFILE="test"; fi
+        if [[ -z $PROFILE$PROJECT${SAMSA_PROFILE-} ]]; then PROFILE="fast"; fi
         # $ARGUMENTS is unquoted so that it splits into words.
         # shellcheck disable=SC2086
         nohup "$samsa" start --json --memory --port "$PORT" --control-port "$CONTROL_PORT" \

@@ -48,7 +48,7 @@ func launch(options []string) (*process, error) {
 	defaults := []string{"start", "--json", "--memory", "--port", "0", "--control-port", "0"}
 	hasProject := hasOption(options, "--project") && !hasOption(options, "--no-project")
 	if !hasProject {
-		defaults = append(defaults, "--profile", cmp.Or(os.Getenv("SAMSA_PROFILE"), "test"))
+		defaults = append(defaults, "--profile", cmp.Or(os.Getenv("SAMSA_PROFILE"), "fast"))
 	}
 	path, err := executable()
 	if err != nil {

@@ -171,7 +171,7 @@ overrides those above it:
 
 | Source | Example |
 | --- | --- |
-| Profile | \`samsa start --profile test\`, which changes [these settings](testing/profiles.md#settings-of-test) |
+| Profile | \`samsa start --profile ci\`. The default, \`fast\`, changes [these settings](testing/profiles.md#settings-of-test), and \`kafka\` changes none |
 | Properties file | \`samsa start --config server.properties\` |
 | Environment variables, as in Apache Kafka's image | \`KAFKA_NUM_PARTITIONS=3 samsa start --container\` |
 | Command line | \`samsa start --set num.partitions=3\` |
@@ -184,8 +184,8 @@ A single node derives its controller listener and voters, and uses a replication
 [Clusters](../guides/operations/clusters.md) describes the settings for multiple nodes. samsa warns about unknown names and suggests a
 correction. It fails to start if the configuration requires an unsupported feature.
 
-Without a properties file, \`samsa start\` stores its data in \`./samsa-data\` instead of the default \`log.dir\`. Except with such a file and in
-the image, [records and committed offsets do not expire](project-file.md#starts-that-delete-records) by default.
+Without a properties file, \`samsa start\` stores its data in \`./samsa-data\` instead of the default \`log.dir\`. Except with the profile
+\`kafka\`, [records and committed offsets do not expire](project-file.md#starts-that-delete-records) by default.
 
 \`npm run settings\` generates this page from the code.
 `

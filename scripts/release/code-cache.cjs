@@ -64,5 +64,5 @@ process.stdout.write = (text) => {
   return true
 }
 const options = ['--memory', '--port', '0', '--control-port', '0', '--log-level', 'error']
-process.argv = [process.execPath, command, 'start', '--profile', 'test', ...options]
+process.argv = [process.execPath, command, 'start', ...options]
 script.runInThisContext()(require)

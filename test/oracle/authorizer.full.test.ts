@@ -3,10 +3,10 @@
 
 import { t } from '#tap'
 import { systemRandom } from '../../src/env/random.ts'
-import { startBroker } from '../../src/index.ts'
 import { installApacheKafka } from '../support/apache-kafka/apache-kafka.ts'
 import { apacheKafkaDecisions, firstDifference } from '../support/authorizer/decisions.ts'
 import { querySets } from '../support/authorizer/queries.ts'
+import { startBroker } from '../support/full-waits.ts'
 import { runAclCommands } from './authorizer/commands.ts'
 import { withApacheKafka } from './support/brokers.ts'
 

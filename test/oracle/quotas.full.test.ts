@@ -3,8 +3,8 @@
 // @timeout 900
 
 import { t } from '#tap'
-import { startBroker } from '../../src/index.ts'
 import { missingForApacheKafka } from '../support/apache-kafka/apache-kafka.ts'
+import { startBroker } from '../support/full-waits.ts'
 import { withApacheKafka } from './support/brokers.ts'
 import { ThrottlingProbe, WINDOWS } from './support/throttling-probe.ts'
 

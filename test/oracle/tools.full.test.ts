@@ -8,7 +8,6 @@ import { parseAddress } from '../../src/env/net/address-text.ts'
 import { systemNetwork } from '../../src/env/net/node-network.ts'
 import { systemRandom } from '../../src/env/random.ts'
 import { systemClock } from '../../src/env/time/clock.ts'
-import { startBroker, startCluster } from '../../src/index.ts'
 import {
   ConsumerGroupHeartbeatRequest,
   ConsumerGroupHeartbeatResponse,
@@ -16,6 +15,7 @@ import {
 import { ClusterClient } from '../../src/tools/cluster-client/cluster-client.ts'
 import { installApacheKafka, type Tool } from '../support/apache-kafka/apache-kafka.ts'
 import { runToolInSharedJvm } from '../support/apache-kafka/shared-jvm.ts'
+import { startBroker, startCluster } from '../support/full-waits.ts'
 import { runOwnTool, type ToolRun } from '../support/own-tool.ts'
 import { temporaryDirectory } from '../support/teardown.ts'
 import { until } from '../support/until.ts'

@@ -1,6 +1,7 @@
-import { type BrokerOptions, type RunningBroker, startBroker } from '../../src/index.ts'
+import type { BrokerOptions, RunningBroker } from '../../src/index.ts'
 import { ApiKey, type ApiName } from '../../src/protocol/api-keys.ts'
 import { buildBatch } from '../../src/protocol/records/index.ts'
+import { startBroker } from './full-waits.ts'
 import { RawClient, requestFrame } from './network/server-fixture.ts'
 import type { Teardown } from './teardown.ts'
 import { until } from './until.ts'

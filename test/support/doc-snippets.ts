@@ -63,7 +63,7 @@ const IMPORT = /^import .*$/gm
 
 /** The variables that snippets may use without declaring them, in dependency order. */
 const IMPLICIT_VARIABLES: readonly (readonly [name: string, code: string])[] = [
-  ['broker', "const broker = await startBroker({ profile: 'fast' })"],
+  ['broker', 'const broker = await startBroker()'],
   ['kafka', 'const kafka = new Kafka(broker.clients.kafkajs())'],
   ['producer', 'const producer = kafka.producer(); await producer.connect()'],
   ['admin', 'const admin = kafka.admin(); await admin.connect()'],

@@ -65,7 +65,7 @@ class Samsa(SeedOperations, RecordOperations, FaultOperations):
         :param control_token: token that the control API requires (default: ``SAMSA_CONTROL_TOKEN``)
         :param profile: ``"fast"`` shortens consumers' waits, ``"strict"`` adds Kafka's transient errors,
             ``"ci"`` does both, and ``"kafka"`` uses its default settings (default: ``SAMSA_PROFILE``, the
-            project's profile, or ``"test"``)
+            project's profile, or ``"fast"``)
         :param project: the path of a project file, such as ``samsa.config.yaml``; its ports and directory are not used
         :param fail_on_warnings: raise :class:`SamsaError` instead of issuing a :class:`SamsaWarning`
         """
@@ -73,7 +73,7 @@ class Samsa(SeedOperations, RecordOperations, FaultOperations):
         flags = {str(option).partition("=")[0] for option in options}
         has_project = (project is not None or "--project" in flags) and "--no-project" not in flags
         if profile is None and not has_project:
-            profile = os.environ.get("SAMSA_PROFILE") or "test"
+            profile = os.environ.get("SAMSA_PROFILE") or "fast"
         for name, value in given(profile=profile, clock=clock, project=project).items():
             arguments += [f"--{name}", os.fspath(value)]
         arguments += options

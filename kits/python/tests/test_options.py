@@ -13,9 +13,9 @@ def test_each_test_gets_the_options_of_its_directory(pytester):
     fixture = 'import pytest\n@pytest.fixture(scope="session")\n'
     pytester.makeconftest(fixture + "def service(samsa_session):\n  print('STARTED')\n  return samsa_session")
     # Equal options of two directories keep the broker.
-    for number, profile in enumerate(["fast", "fast", "strict", "test"]):
+    for number, profile in enumerate(["test", "test", "strict", "fast"]):
         directory = pytester.mkpydir(f"directory_{number}")
-        if profile != "test":
+        if profile != "fast":
             (directory / "conftest.py").write_text(f"{fixture}def samsa_options(): return dict(profile='{profile}')")
         tests = [
             f"def test_{name}({name}): assert {name}.call('GET', '/health')['profile'] == '{profile}'"

@@ -69,6 +69,7 @@ import type { BrokerSecurity } from './nodes/security/broker-security.ts'
 import type { ClientAccess, ClientIdentity } from './nodes/security/client-access.ts'
 import type { Instrumented } from './nodes/server-faults.ts'
 import { checkFailOnWarnings } from './options/check-options.ts'
+import { DEFAULT_PROFILE } from './options/profiles.ts'
 import type { BrokerOptions } from './options/start-options.ts'
 import { describeHold } from './seed/held-topics.ts'
 import { hasClonedSchemas, type LoadedSeed } from './seed/loaded-seed.ts'
@@ -150,7 +151,7 @@ export abstract class EmbeddedKafka implements RunningBrokers {
       () => this.metadata,
       parts.instruments.histories,
     )
-    this.profile = options.profile ?? 'test'
+    this.profile = options.profile ?? DEFAULT_PROFILE
     this.journal = new TestJournal(journal, checks)
     this.faults = faults
     this.clock = clocks.clock

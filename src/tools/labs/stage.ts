@@ -54,7 +54,7 @@ export class Stage {
   static async open(options?: LabClusterOptions, parent?: Stage): Promise<Stage> {
     const config = { ...CONFIG, ...options?.config }
     const stage = new Stage(
-      await EmbeddedCluster.start({ brokers: 1, ...options, config }, loadConsole),
+      await EmbeddedCluster.start({ brokers: 1, profile: 'test', ...options, config }, loadConsole),
       options?.config ?? {},
       parent?.collected ?? new Overrides(),
     )

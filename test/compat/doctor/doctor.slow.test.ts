@@ -1,7 +1,7 @@
 // @tools confluent-kafka kcat
 // @timeout 600
 
-// Real clients against a plain `samsa start`. Each faulty one causes exactly one problem.
+// Real clients against `samsa start --profile kafka`. Each faulty one causes exactly one problem.
 
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
@@ -61,7 +61,14 @@ const EXPECTED = [
 
 async function start(t: Test, ...args: string[]) {
   const port = await freePort()
-  const broker = new Samsa(t, directory, ['start', '--memory', '--port', `${port}`, ...args])
+  const broker = new Samsa(t, directory, [
+    'start',
+    '--profile=kafka',
+    '--memory',
+    '--port',
+    `${port}`,
+    ...args,
+  ])
   await broker.ready()
   const address = `127.0.0.1:${port}`
   const command = (...words: string[]) => samsa(t, directory, ...words, '--bootstrap', address)

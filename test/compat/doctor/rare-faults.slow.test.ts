@@ -4,9 +4,10 @@
 // Faults that need a broker with other settings, an old protocol version or a long wait.
 import { spawn } from 'node:child_process'
 import { expectWarning, type Test, t } from '#tap'
-import { type RunningBroker, startBroker, startCluster } from '../../../src/index.ts'
+import type { RunningBroker } from '../../../src/index.ts'
 import { buildBatch } from '../../../src/protocol/records/index.ts'
 import { Fixture } from '../../support/broker-fixture.ts'
+import { startBroker, startCluster } from '../../support/full-waits.ts'
 import { diagnoseLater } from '../../support/problems.ts'
 import { until } from '../../support/until.ts'
 

@@ -2,7 +2,7 @@
 
 import { Kafka } from 'kafkajs'
 import { type Test, t } from '#tap'
-import { type RunningBroker, startBroker } from '../../../src/index.ts'
+import type { RunningBroker } from '../../../src/index.ts'
 import { ApiKey, type ApiName } from '../../../src/protocol/api-keys.ts'
 import { apis } from '../../../src/protocol/apis.ts'
 import { ErrorCode } from '../../../src/protocol/errors.ts'
@@ -11,6 +11,7 @@ import type { FaultOptions } from '../../../src/tools/embedded/faults/fault-spec
 import type { Fault, Faults } from '../../../src/tools/embedded/faults/faults.ts'
 import { compileJava, Scenarios } from '../../support/clients/java.ts'
 import { producerOf } from '../../support/clients/kafkajs.ts'
+import { startBroker } from '../../support/full-waits.ts'
 import { until } from '../../support/until.ts'
 import { isSuccessful, nameOf, runConcurrently } from './cases.ts'
 import { CONSUMER, type Expected, PRODUCER } from './java-expected.ts'

@@ -19,11 +19,7 @@ const DELIBERATE_PROBLEMS = [
   /NON_EMPTY_GROUP/,
   /^missing-topic:topic:missing/,
 ]
-const bootstrap = await bootstrapFor(
-  t,
-  { 'group.initial.rebalance.delay.ms': '0' },
-  DELIBERATE_PROBLEMS,
-)
+const bootstrap = await bootstrapFor(t, { 'log.retention.hours': '168' }, DELIBERATE_PROBLEMS)
 const kafka = clientOf(bootstrap)
 const admin = kafka.admin()
 t.before(() => admin.connect())

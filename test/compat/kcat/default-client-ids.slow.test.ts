@@ -5,11 +5,11 @@ import { spawn } from 'node:child_process'
 import { Kafka, logLevel } from 'kafkajs'
 import { type Test, t } from '#tap'
 import { silentLogger } from '../../../src/env/logger.ts'
-import { startBroker } from '../../../src/index.ts'
 import type { ClientsOverview } from '../../../src/tools/console/clients/clients.ts'
 import { anchorOf, type DiagramState } from '../../../src/tools/console/diagram/model.ts'
 import type { DiagnosedGroup } from '../../../src/tools/console/groups/routes.ts'
 import { kill } from '../../support/clients/java.ts'
+import { startBroker } from '../../support/full-waits.ts'
 import { until } from '../../support/until.ts'
 
 const PATIENT = { timeoutMs: 20_000 }

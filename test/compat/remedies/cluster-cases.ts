@@ -1,4 +1,5 @@
-import { type RunningCluster, startCluster } from '../../../src/index.ts'
+import type { RunningCluster } from '../../../src/index.ts'
+import { startCluster } from '../../support/full-waits.ts'
 import { freePort } from '../../support/ports.ts'
 import type { Cases, Stage } from './stage.ts'
 

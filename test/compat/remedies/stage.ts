@@ -15,11 +15,12 @@ import {
   type ProducerRecord,
 } from 'kafkajs'
 import type { Test } from '#tap'
-import { type BrokerOptions, type RunningBrokers, startBroker } from '../../../src/index.ts'
+import type { BrokerOptions, RunningBrokers } from '../../../src/index.ts'
 import type { Diagnosis } from '../../../src/tools/diagnostics/diagnosis/report/diagnose.ts'
 import type { Problem } from '../../../src/tools/diagnostics/diagnosis/report/problems.ts'
 import type { RuleName } from '../../../src/tools/diagnostics/diagnosis/rules/rules.ts'
 import { disconnectPermanently, producerOf } from '../../support/clients/kafkajs.ts'
+import { startBroker } from '../../support/full-waits.ts'
 import { run } from '../../support/run.ts'
 import { MAIN } from '../../support/samsa-command.ts'
 import { until } from '../../support/until.ts'

@@ -1,6 +1,7 @@
 import { connect, createServer, type Server, type Socket } from 'node:net'
 import { type Admin, type Consumer, Kafka, type KafkaConfig, type Producer } from 'kafkajs'
-import { type BrokerOptions, type RunningBroker, startBroker } from '../../../src/index.ts'
+import type { BrokerOptions, RunningBroker } from '../../../src/index.ts'
+import { startBroker } from '../../support/full-waits.ts'
 import type { Teardown } from '../../support/teardown.ts'
 import { until } from '../../support/until.ts'
 

@@ -1,8 +1,9 @@
 import { cpSync, mkdtempSync, readFileSync, rmSync, statSync, truncateSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { type RunningBroker, startBroker } from '../../../src/index.ts'
+import type { RunningBroker } from '../../../src/index.ts'
 import { batchSize } from '../../../src/protocol/records/index.ts'
+import { startBroker } from '../../support/full-waits.ts'
 import { until } from '../../support/until.ts'
 import {
   createTopic,

@@ -137,7 +137,7 @@ t.test(
     t.equal(await first.kill('SIGINT'), EXIT_CODES.SIGINT)
     t.match(
       first.stdout,
-      /^samsa is ready at localhost:\d+, its data in samsa-data\nits console is at http:\S+\n$/,
+      /^samsa is ready at localhost:\d+, its data in samsa-data\nits console is at http:\S+\nits profile is fast\n$/,
     )
     t.equal(readdirSync(join(directory, 'samsa-data')).includes(SHUTDOWN_MARK), true)
     t.match(first.logged.at(-1), { msg: 'stopped' }, 'the log is JSON')

@@ -105,12 +105,18 @@ t.test('samsa console finds the console of a broker by its client port', async (
   t.match(gone, { exitCode: 1, stderr: /^samsa: no samsa broker with a console found at/ })
   const without = new Samsa(t, directory, ['--memory', '--port', '0', '--no-console'])
   await without.ready()
-  t.match(without.stdout, /^samsa is ready at localhost:\d+, its data in memory\n$/)
+  t.match(
+    without.stdout,
+    /^samsa is ready at localhost:\d+, its data in memory\nits profile is fast\n$/,
+  )
   const controlled = new Samsa(t, directory, [
     ...['--memory', '--port', '0', '--no-console', '--control-port', '0'],
   ])
   await controlled.ready()
   // The output is complete once the process has exited.
   await controlled.kill('SIGTERM')
-  t.match(controlled.stdout, /^samsa is ready at .+\nits control API is at http:\S+\n$/)
+  t.match(
+    controlled.stdout,
+    /^samsa is ready at .+\nits control API is at http:\S+\nits profile is fast\n$/,
+  )
 })

@@ -47,7 +47,7 @@ t.test('a broker can start with a seed and faults', async (t) => {
   const advanced = await commandLine.run('clock', 'advance', '45s', ...control)
   t.match(advanced, { exitCode: 0, stdout: /Z, virtual\n$/ })
   const json = await commandLine.run('health', '--json', ...control)
-  t.match(JSON.parse(json.stdout), { status: 'ok', profile: 'kafka' })
+  t.match(JSON.parse(json.stdout), { status: 'ok', profile: 'fast' })
   const timedOut = await samsa(t, directory, 'wait', 'group', 'x', '--timeout', '20ms', ...control)
   t.match(timedOut, { exitCode: 1, stdout: '' })
   t.match(timedOut.stderr, /^samsa: waited 20 ms for group x[^\n]*the group does not exist\n$/)

@@ -23,7 +23,7 @@ t.test('a broker runs in the background', async (t) => {
   t.match(started, {
     exitCode: 0,
     stdout:
-      /^samsa is ready at localhost:\d+, its data in samsa-data\nits console is at http:\S+\n$/,
+      /^samsa is ready at localhost:\d+, its data in samsa-data\nits console is at http:\S+\nits profile is test\n$/,
   })
   const [, port] = /localhost:(\d+)/.exec(started.stdout)!
   const { stdout } = await cli('status', '--json')

@@ -4,7 +4,7 @@
 
 import { Kafka } from 'kafkajs'
 import { t } from '#tap'
-import { startBroker } from '../../../src/index.ts'
+import { startBroker } from '../../support/full-waits.ts'
 import { closeBrowser, openPage, screenshot } from './browser.ts'
 
 t.teardown(closeBrowser)

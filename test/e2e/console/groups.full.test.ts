@@ -4,8 +4,9 @@
 
 import { Kafka } from 'kafkajs'
 import { t } from '#tap'
-import { type RunningBroker, startBroker } from '../../../src/index.ts'
+import type { RunningBroker } from '../../../src/index.ts'
 import { assertMatch } from '../../support/assert-match.ts'
+import { startBroker } from '../../support/full-waits.ts'
 import { run } from '../../support/run.ts'
 import type { Teardown } from '../../support/teardown.ts'
 import { closeBrowser, openPage } from './browser.ts'

@@ -4,7 +4,8 @@
 
 import { Kafka } from 'kafkajs'
 import { t } from '#tap'
-import { type RunningBroker, startBroker } from '../../../src/index.ts'
+import type { RunningBroker } from '../../../src/index.ts'
+import { startBroker } from '../../support/full-waits.ts'
 import type { Teardown } from '../../support/teardown.ts'
 import { until } from '../../support/until.ts'
 import { closeBrowser, openPage } from './browser.ts'

@@ -4,7 +4,8 @@
 
 import { type EachMessageHandler, Kafka, logLevel } from 'kafkajs'
 import { t } from '#tap'
-import { type RunningBroker, startBroker, startCluster } from '../../../src/index.ts'
+import type { RunningBroker } from '../../../src/index.ts'
+import { startBroker, startCluster } from '../../support/full-waits.ts'
 import type { Teardown } from '../../support/teardown.ts'
 import { until } from '../../support/until.ts'
 import { closeBrowser, openPage, screenshot } from './browser.ts'

@@ -4,8 +4,8 @@
 
 import { Kafka, logLevel } from 'kafkajs'
 import { t } from '#tap'
-import { startBroker } from '../../../src/index.ts'
 import { ApiKey } from '../../../src/protocol/api-keys.ts'
+import { startBroker } from '../../support/full-waits.ts'
 import { fetchBody } from '../../support/requests/fetch-requests.ts'
 import { WireClient } from '../../support/wire-client.ts'
 import { closeBrowser, openPage, screenshot } from './browser.ts'

@@ -150,7 +150,7 @@ t.test('up restarts for another profile, and names the data that it leaves', asy
   await using machine = new Machine(t, { [A]: 'port: 0' })
   await machine.run('a', 'up')
   const ci = { SAMSA_PROFILE: 'ci' }
-  t.match((await machine.run('a', 'up', ci)).stdout, /profile kafka instead of ci/)
+  t.match((await machine.run('a', 'up', ci)).stdout, /profile fast instead of ci/)
   t.match((await machine.run('a', 'up', ci)).stdout, /already running/)
   await machine.run('a', 'down')
   machine.write({ [A]: 'port: 0\ndirectory: data' })

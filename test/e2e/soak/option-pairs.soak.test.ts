@@ -30,8 +30,8 @@ const OPTIONS: Readonly<Record<string, string>> = {
   '--docker-port 19092': 'listens host.docker.internal 19092',
   '--background': 'samsa status',
   '--control-port 9644': 'samsa health --control 9644',
-  '--profile test': 'setting group.initial.rebalance.delay.ms 0',
-  '--profile fast': 'setting replica.fetch.wait.max.ms 200',
+  '--profile test': 'setting group.share.heartbeat.interval.ms 500',
+  '--profile kafka': 'setting group.initial.rebalance.delay.ms 3000',
   '--profile strict':
     'client -C -t greetings -o stored -X group.id=g -d cgrp -e | grep COORDINATOR_NOT_AVAILABLE',
   '--seed orders.csv': 'samsa records orders | grep tea',

@@ -2,9 +2,10 @@
 // offset. These tests run the same failures with and without that setting.
 import { type Test, t } from '#tap'
 import { OFFSETS_TOPIC } from '../../../src/coordinator/group/offsets-topic.ts'
-import { type RunningCluster, startCluster } from '../../../src/index.ts'
+import type { RunningCluster } from '../../../src/index.ts'
 import { ErrorCode } from '../../../src/protocol/errors.ts'
 import { type Body, FixtureClient } from '../../support/broker-fixture.ts'
+import { startCluster } from '../../support/full-waits.ts'
 import { until } from '../../support/until.ts'
 import { WireClient } from '../../support/wire-client.ts'
 

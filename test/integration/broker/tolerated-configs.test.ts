@@ -1,6 +1,6 @@
 import { t } from '#tap'
-import { startBroker, startCluster } from '../../../src/index.ts'
 import { KAFKA_EXPIRATION } from '../../../src/tools/embedded/options/expiration.ts'
+import { startBroker, startCluster } from '../../support/full-waits.ts'
 import { setConfig } from '../../support/set-config.ts'
 import { temporaryDirectory } from '../../support/teardown.ts'
 import { warningLog } from '../../support/warning-log.ts'

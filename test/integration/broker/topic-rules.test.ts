@@ -1,9 +1,9 @@
 import { join } from 'node:path'
 import { t } from '#tap'
 import { parseRules } from '../../../src/controller/rules/rules-file.ts'
-import { startBroker, startCluster } from '../../../src/index.ts'
 import { topicConfigs } from '../../../src/metadata/config/topic-configs.ts'
 import { clientOf, producerOf } from '../../support/clients/kafkajs.ts'
+import { startBroker, startCluster } from '../../support/full-waits.ts'
 import { setConfig } from '../../support/set-config.ts'
 import { warningLog } from '../../support/warning-log.ts'
 

@@ -1,8 +1,9 @@
 import { t } from '#tap'
-import { type RunningBroker, startBroker } from '../../../src/index.ts'
+import type { RunningBroker } from '../../../src/index.ts'
 import { ApiKey } from '../../../src/protocol/api-keys.ts'
 import { ErrorCode } from '../../../src/protocol/errors.ts'
 import { assertMatch } from '../../support/assert-match.ts'
+import { startBroker } from '../../support/full-waits.ts'
 import { fetchBody } from '../../support/requests/fetch-requests.ts'
 import {
   createTopic,

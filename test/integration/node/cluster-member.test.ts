@@ -1,7 +1,7 @@
 import fs from 'node:fs'
 import { join } from 'node:path'
 import { t } from '#tap'
-import { startBroker, startCluster } from '../../../src/index.ts'
+import { startBroker, startCluster } from '../../support/full-waits.ts'
 import { temporaryDirectory } from '../../support/teardown.ts'
 
 t.test("a cluster's node cannot start as a single broker", async (t) => {

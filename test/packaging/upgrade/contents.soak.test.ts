@@ -222,6 +222,9 @@ class Project {
     this.#root = directoryWith(t, { 'older.jsonl': line(11) + line(11), 'old.jsonl': line(10) })
   }
 
+  /** The diagnostics of the last command. */
+  stderr = ''
+
   async up(file: string): Promise<void> {
     writeFiles(this.#root, { 'samsa.config.yaml': file })
     await this.run('up')
@@ -232,6 +235,7 @@ class Project {
     const env = { XDG_STATE_HOME: cwd, XDG_CONFIG_HOME: cwd, TMPDIR: cwd }
     const result = await run(process.execPath, [this.main, ...line.split(' ')], { cwd, env })
     if (result.code !== 0) throw new Error(`samsa ${line}: ${result.stdout}${result.stderr}`)
+    this.stderr = result.stderr
     return result.stdout
   }
 
@@ -297,5 +301,53 @@ for (const [cause, { file, isReset }] of Object.entries(HOLDS)) {
     await project.run('up --accept-data-loss')
     await until(async () => (await project.count('orders')) < RECORDS, 'the deletion')
     t.strictSame(await project.heldTopics(), [])
+  })
+}
+
+/** A project file without a retention. */
+const plainFile = (keys: string): string => `${keys}
+port: 0
+controlPort: 0
+config: { log.retention.check.interval.ms: 100, log.initial.task.delay.ms: 0, log.cleaner.backoff.ms: 100 }
+seed: { topics: { orders: { configs: { segment.ms: 100 } }, jobs: { records: [{ value: a }, { value: b }] } } }`
+
+for (const nodes of ['', 'brokers: 3']) {
+  t.test(`a project without a profile starts whole and without a warning: ${nodes}`, async (t) => {
+    await using project = new Project(t)
+    await project.up(plainFile(nodes))
+    await project.writeRecords('orders')
+    // These groups are in different partitions of the 50 that the earlier default created.
+    const groups = ['billing', 'shipping']
+    for (const group of groups)
+      await project.run(`consume jobs -g ${group} --from earliest --num 1`)
+    const offsets = () => Promise.all(groups.map((each) => project.run(`groups offsets ${each}`)))
+    const committed = await offsets()
+    await project.run('down')
+
+    project.main = MAIN
+    t.match(await project.run('up'), /its profile is fast/)
+    t.equal(project.stderr, '')
+    t.strictSame(await offsets(), committed)
+    t.match(await project.run('consume jobs -g billing --num 1'), /^b$/m)
+    t.match(JSON.parse(await project.run('doctor --json')).problems, { length: 0 })
+    await project.awaitCleanup()
+    t.equal(await project.count('orders'), RECORDS)
+    t.strictSame(await project.heldTopics(), [])
+  })
+
+  t.test(`the retention of the profile kafka needs a confirmation: ${nodes}`, async (t) => {
+    await using project = new Project(t)
+    await project.up(plainFile(`profile: kafka\n${nodes}`))
+    await project.writeRecords('orders')
+    await project.run('down')
+
+    project.main = MAIN
+    await project.run('up')
+    t.match(project.stderr, /log.retention.ms has changed from -1 to 604800000/)
+    await project.awaitCleanup()
+    t.equal(await project.count('orders'), RECORDS)
+
+    await project.run('up --accept-data-loss')
+    await until(async () => (await project.count('orders')) < RECORDS, 'the deletion')
   })
 }

@@ -3,6 +3,7 @@ import type { LocalBrokers } from '../../diagnostics/local-broker.ts'
 import type { EmbeddedBroker } from '../../embedded/embedded-broker.ts'
 import type { EmbeddedCluster } from '../../embedded/embedded-cluster.ts'
 import type { LoginFiles, WrittenLogin } from '../../embedded/nodes/security/client-files.ts'
+import type { ProfileName } from '../../embedded/options/profiles.ts'
 
 /** The details that are printed when a node has started. */
 export interface Started {
@@ -23,6 +24,7 @@ export interface Started {
   readonly logins?: readonly LoginFiles[] | undefined
   /** Path of the security settings for joining nodes. */
   readonly joinFile?: string | undefined
+  readonly profile?: ProfileName | undefined
   /** States whether the project file is used. */
   readonly projectNote?: string | undefined
 }

@@ -1,5 +1,5 @@
 import type { NeededAclsQuery } from '../../embedded/options/needed-acls.ts'
-import { profileIn } from '../../embedded/options/profiles.ts'
+import { DEFAULT_PROFILE, profileIn } from '../../embedded/options/profiles.ts'
 import { forTests, type Project } from '../../embedded/project/project.ts'
 import { describeIgnoredFiles, findEnclosingProject } from '../discovery/project-discovery.ts'
 import type { Environment } from '../parsing/environment.ts'
@@ -12,8 +12,6 @@ import { resolveStartArguments } from '../start/options/resolve-arguments.ts'
 import type { START_FLAGS } from '../start/options/start-command.ts'
 import type { AclFormat } from '../terminal/needed-acls.ts'
 import { printWarning } from '../terminal/terminal.ts'
-
-const DEFAULT_PROFILE = 'fast'
 
 const ACL_FLAGS = ['acls-format', 'acls-user', 'acls-client', 'acls-as'] as const
 
@@ -105,8 +103,5 @@ function startFlags(
 function adaptProject(project: Project, allowsEverything: boolean): Project {
   const { port, acls, ...others } = forTests(project).options
   const options = acls === undefined || allowsEverything ? others : { ...others, acls }
-  return {
-    ...project,
-    options: { ...options, profile: project.options.profile ?? DEFAULT_PROFILE },
-  }
+  return { ...project, options }
 }

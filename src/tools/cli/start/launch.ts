@@ -72,5 +72,6 @@ export const startedOf = (state: BrokerState): Started => ({
   schemaRegistryUrl: state.schemaRegistryUrl ?? undefined,
   logins: state.logins ?? undefined,
   joinFile: state.joinFile,
+  profile: state.profile,
   servesClients: true,
 })

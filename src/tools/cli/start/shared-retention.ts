@@ -26,7 +26,9 @@ export async function shareRetention(
 ): Promise<void> {
   const { metadata, logger } = running.services
   const shared = metadata.configs(ConfigResourceType.BROKER, ALL_BROKERS).get(RETENTION)
-  const name = STATIC_NAMES.find((each) => properties.has(each))!
+  const name = STATIC_NAMES.find((each) => properties.has(each))
+  // The profile `kafka` sets none.
+  if (name === undefined) return
   if (properties.get(name) !== UNLIMITED) {
     if (shared !== UNLIMITED) return
     logger.warn(

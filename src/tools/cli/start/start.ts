@@ -131,12 +131,12 @@ function foregroundLogFormat({ json }: StartArguments): LogFormat {
 }
 
 function startupLines(args: StartArguments, started: StartResult): readonly string[] {
-  const { json, container, projectNote, controlPort } = args
+  const { json, container, profile, projectNote, controlPort } = args
   if (json)
     return [readyLine(started, process.pid, args.isForTests ? started.testBrokers : undefined)]
   const place = isStdoutTerminal() ? 'foreground' : undefined
   const lines = welcome(
-    { ...started, projectNote, hasControlPort: controlPort !== undefined },
+    { ...started, profile, projectNote, hasControlPort: controlPort !== undefined },
     process.env,
     place,
   )

@@ -31,6 +31,7 @@ export function welcome(
   }
   if (joinFile !== undefined)
     lines.push(`joining nodes need the settings in ${displayPath(joinFile)}`)
+  if (started.profile !== undefined) lines.push(`its profile is ${started.profile}`)
   if (started.projectNote !== undefined) lines.push(started.projectNote)
   if (mode === undefined) return lines
   // When run through npm, samsa may not be on the PATH.

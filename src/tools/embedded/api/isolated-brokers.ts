@@ -1,5 +1,4 @@
 import { parseAddress } from '../../../env/net/address-text.ts'
-import { KAFKA_EXPIRATION } from '../options/expiration.ts'
 import { withoutPlacement } from '../options/placement.ts'
 import type { BrokerOptions } from '../options/start-options.ts'
 import type { RunningBrokers } from './running-broker.ts'
@@ -16,17 +15,14 @@ export class IsolationError extends Error {}
 
 /**
  * Returns the options of an in-memory copy on free ports. Its seeds are copied after the start.
- * @param properties the complete configuration of a command's node, to which the copy adds no defaults
+ * @param properties the complete configuration of a command's node
  */
 export function isolatedOptions<T extends BrokerOptions>(
   options: T,
   properties?: ReadonlyMap<string, string>,
 ) {
   const { directory, seed, onFailure, ...inherited } = options
-  const settings =
-    properties === undefined
-      ? Object.entries(options.config ?? {})
-      : [...Object.entries(KAFKA_EXPIRATION), ...properties]
+  const settings = [...(properties ?? Object.entries(options.config ?? {}))]
   return {
     ...inherited,
     port: 0,

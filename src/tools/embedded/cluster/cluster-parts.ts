@@ -19,6 +19,7 @@ import { BrokerNode } from '../nodes/broker-node.ts'
 import { Instruments } from '../nodes/instruments.ts'
 import type { BrokerSecurity } from '../nodes/security/broker-security.ts'
 import type { Instrumented } from '../nodes/server-faults.ts'
+import { DEFAULT_PROFILE } from '../options/profiles.ts'
 import type { ClusterOptions } from '../options/start-options.ts'
 import { DEFAULT_BROKERS } from '../options/start-options.ts'
 import { loggerOf } from '../options/user-logger.ts'
@@ -74,7 +75,11 @@ export class ClusterParts implements Instrumented {
     this.security = security
     this.cleanupHold = cleanupHold
     this.#clusterId = clusterId
-    const { brokers = DEFAULT_BROKERS, controllers = CONTROLLERS, profile = 'test' } = options
+    const {
+      brokers = DEFAULT_BROKERS,
+      controllers = CONTROLLERS,
+      profile = DEFAULT_PROFILE,
+    } = options
     const { port = 0, config = {}, racks = [] } = options
     this.#options = options
     if (options.directory)

@@ -1,7 +1,6 @@
 import type { Logger } from '../../../env/logger.ts'
 import { configTexts } from '../../admin/config-texts.ts'
 import type { BrokerSecurity } from '../nodes/security/broker-security.ts'
-import { NO_EXPIRATION } from '../options/expiration.ts'
 import { producerIdDefaults } from '../options/producer-ids.ts'
 import { type ProfileName, profileProperties } from '../options/profiles.ts'
 
@@ -106,7 +105,6 @@ export class ClusterSettings {
       ['share.coordinator.state.topic.replication.factor', replicas],
       ['share.coordinator.state.topic.min.isr', minIsr],
       ...(profile === 'kafka' ? [] : Object.entries(TEST_PROFILE)),
-      ...NO_EXPIRATION,
       ...producerIdDefaults(...(options.ports ?? [options.port])),
       ...profileProperties(profile),
       ...security.settings,

@@ -20,9 +20,8 @@ import { isolateCallback } from '../checks/user-callback.ts'
 import type { FaultSpec } from '../faults/fault-spec.ts'
 import { FaultyDisk } from '../faults/faulty-disk.ts'
 import { releaseSettings } from '../faults/release-versions.ts'
-import { NO_EXPIRATION } from '../options/expiration.ts'
 import { producerIdDefaults } from '../options/producer-ids.ts'
-import { profileProperties } from '../options/profiles.ts'
+import { DEFAULT_PROFILE, profileProperties } from '../options/profiles.ts'
 import type { BrokerOptions } from '../options/start-options.ts'
 import { loggerOf } from '../options/user-logger.ts'
 import { CleanupHold } from '../seed/cleanup-hold.ts'
@@ -155,10 +154,9 @@ function configurationOf(
   { settings, protocol }: BrokerSecurity,
   disk: Disk,
 ): NodeConfiguration {
-  const { config = {}, port = 0, profile = 'test', directory } = options
+  const { config = {}, port = 0, profile = DEFAULT_PROFILE, directory } = options
   const given = resolveConfigVariables(
     new Map([
-      ...NO_EXPIRATION,
       ...producerIdDefaults(port),
       ...profileProperties(profile),
       ...settings,

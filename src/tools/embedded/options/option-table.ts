@@ -72,12 +72,12 @@ export interface StartOption {
 /** The type makes a new start option a compile error until it is declared here. */
 export const START_OPTIONS = {
   profile: {
-    schema: oneOf(PROFILE_NAMES, 'The default settings (default: kafka, or test in tests).'),
+    schema: oneOf(PROFILE_NAMES, 'The default settings (default: fast).'),
     use: 'any',
     worksAcrossProcesses: true,
     flag: {
       value: 'NAME',
-      help: "Select a settings profile: kafka uses Kafka's defaults, test removes delays that only matter in production, fast is test with shorter waits for consumers, strict is test with Kafka's transient errors, ci is both fast and strict (default: SAMSA_PROFILE or kafka)",
+      help: "Select a settings profile: fast shortens consumers' waits, ci is fast with Kafka's transient errors, and kafka uses Kafka's defaults, including its retention. test and strict are fast and ci with full long polls and sessions (default: SAMSA_PROFILE or fast; kafka with a properties file or --container)",
     },
   },
   port: {

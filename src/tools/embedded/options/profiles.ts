@@ -2,6 +2,17 @@
 export const PROFILE_NAMES = ['test', 'kafka', 'strict', 'fast', 'ci'] as const
 export type ProfileName = (typeof PROFILE_NAMES)[number]
 
+/** The profile of every start, except with a properties file and in the container image. */
+export const DEFAULT_PROFILE: ProfileName = 'fast'
+
+/** Records and committed offsets expire only if the user configures that. */
+const NO_EXPIRATION: Readonly<Record<string, string>> = {
+  // This name has the lowest precedence, so that any explicit retention wins.
+  'log.retention.hours': '-1',
+  // This setting has no value for "unlimited". Its maximum is about 4,000 years.
+  'offsets.retention.minutes': '2147483647',
+}
+
 /** Overrides of Apache Kafka's single-node configuration. docs/reference/testing/profiles.md lists each with its reason. */
 const WITHOUT_DELAYS: Readonly<Record<string, string>> = {
   // The first member of a group does not wait 3 s for others.
@@ -40,13 +51,15 @@ const SHORTCUTS: Readonly<Record<string, string>> = {
   'group.streams.min.heartbeat.interval.ms': '400',
 }
 
+const TEST = { ...NO_EXPIRATION, ...WITHOUT_DELAYS }
+
 const PROFILES: Readonly<Record<ProfileName, Readonly<Record<string, string>>>> = {
   kafka: {},
-  test: WITHOUT_DELAYS,
+  test: TEST,
   // It differs from `test` by its interceptors (`StrictProfile`).
-  strict: WITHOUT_DELAYS,
-  fast: { ...WITHOUT_DELAYS, ...SHORTCUTS },
-  ci: { ...WITHOUT_DELAYS, ...SHORTCUTS },
+  strict: TEST,
+  fast: { ...TEST, ...SHORTCUTS },
+  ci: { ...TEST, ...SHORTCUTS },
 }
 
 /** Tests whether a profile shows Kafka's transient errors. */

@@ -19,11 +19,10 @@ export interface BrokerOptions extends SecurityOptions {
    */
   readonly project?: string
   /**
-   * The defaults that {@link config} overrides. `test` (the default) removes delays that matter only in
-   * production; `kafka` is Apache Kafka's single-node configuration; `strict` is `test` with Kafka's
-   * transient errors, such as for a topic that is still being created; `fast` is `test` with short idle
-   * fetches and heartbeat intervals, and its joins do not wait for disconnected members; `ci` is both
-   * `fast` and `strict`. The variable `SAMSA_PROFILE` changes the default.
+   * The defaults that {@link config} overrides. `fast` (the default) shortens consumers' waits, and lets nothing
+   * expire; `ci` is `fast` with Kafka's transient errors, such as for a topic that is still being created; `kafka`
+   * is Apache Kafka's single-node configuration, including its retention. `test` and `strict` are `fast` and `ci`
+   * with full long polls and sessions. The variable `SAMSA_PROFILE` changes the default.
    */
   readonly profile?: ProfileName
   /** Port for clients (default: a free port). */

@@ -151,7 +151,7 @@ const located = (error: unknown, locate: Locate): TypeError =>
   new TypeError(locate(error as Error), { cause: error })
 
 function validated(json: Json): ProjectOptions & Partial<Pick<ProjectDocument, 'seed'>> {
-  if (!isObject(json)) throw new TypeError('expected keys with values, such as "profile: fast"')
+  if (!isObject(json)) throw new TypeError('expected keys with values, such as "port: 9092"')
   for (const key of ['users', 'iamUsers']) requireSecrets(key, json.get(key))
   const fields = plainValue(json) as Record<string, unknown>
   const error = validationError(PROJECT_SCHEMA, fields, '', unknownKey)

@@ -1,4 +1,5 @@
 import { withoutPlacement } from '../options/placement.ts'
+import { DEFAULT_PROFILE } from '../options/profiles.ts'
 import type { StartOptions } from '../options/start-options.ts'
 import { CLUSTER_KEYS } from '../options/start-options.ts'
 import type { LoadedSeed } from '../seed/loaded-seed.ts'
@@ -20,7 +21,7 @@ export function forTests(project: Project): Project {
   const { port, dockerPort, directory, controlPort, controlToken, consolePort, ...rest } =
     project.options
   const options: StartOptions = {
-    profile: 'test',
+    profile: DEFAULT_PROFILE,
     ...rest,
     port: 0,
     ...(consolePort === false && { consolePort }),

@@ -23,7 +23,6 @@ const RETENTION = 'log.retention.ms'
 
 const HEADER = `# The Kafka set-up of this project. "samsa up" reads it, and so do tests that name it:
 # startBroker({ project: '${PROJECT_FILE}' }). Paths are relative to this file.
-profile: fast # short waits for consumers; in CI, set SAMSA_PROFILE=ci
 port: 9092 # with 0, each worktree gets its own ports; "samsa env" prints them
 `
 

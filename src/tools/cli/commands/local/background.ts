@@ -40,7 +40,7 @@ const READ_BYTES = 64 * 1024
 export const backgroundCommands: readonly CommandForm[] = [
   withOptions({
     words: 'up',
-    help: "Run this project's broker in the background, or restart it if its files, SAMSA_PROFILE or the release of samsa have changed. The project file can be in a parent directory. Without one, the broker has Kafka's defaults. A topic that gets a stricter retention or cleanup policy keeps its records until you confirm that.",
+    help: "Run this project's broker in the background, or restart it if its files, SAMSA_PROFILE or the release of samsa have changed. The project file can be in a parent directory. Without one, the broker has the defaults of samsa start. A topic that gets a stricter retention or cleanup policy keeps its records until you confirm that.",
     options: {
       fresh: { help: 'Rename the data directory, and start with only the seed' },
       'accept-data-loss': {

@@ -66,6 +66,9 @@ export const hasUsers = ({ users, usersFile, iamUsers }: StartArguments): boolea
 /** Tests whether clients must use TLS or authenticate. */
 export const isSecured = (args: StartArguments): boolean => Boolean(args.tls) || hasUsers(args)
 
-/** Tests whether the start has a configuration for Apache Kafka, whose retention then applies. */
-export const replacesKafka = ({ container, configFile }: StartArguments): boolean =>
+/** Tests whether the start has a configuration for Apache Kafka. */
+export const replacesKafka = ({
+  container,
+  configFile,
+}: Pick<StartArguments, 'container' | 'configFile'>): boolean =>
   container || configFile !== undefined

@@ -20,7 +20,6 @@ import { parseProperties } from '../../../../protocol/java/properties.ts'
 import { parseScramArgument } from '../../../../security/sasl/scram/scram-argument.ts'
 import { textOrLatin1 } from '../../../../util/text.ts'
 import { authorizerSettings, protocolOf } from '../../../embedded/nodes/security/client-access.ts'
-import { NO_EXPIRATION } from '../../../embedded/options/expiration.ts'
 import { producerIdDefaults } from '../../../embedded/options/producer-ids.ts'
 import { profileProperties } from '../../../embedded/options/profiles.ts'
 import { DEFAULT_DATA_DIR } from '../../discovery/data-directory.ts'
@@ -83,7 +82,7 @@ export function buildConfiguration(
     : {}
   const unresolved = new Map([
     ...(container ? CONTAINER_DEFAULTS : []),
-    ...(replacesKafka(args) ? [] : [...NO_EXPIRATION, ...producerIdDefaults(port)]),
+    ...(replacesKafka(args) ? [] : producerIdDefaults(port)),
     ...profileProperties(args.profile),
     ...authorizerSettings(args.acls !== undefined),
     ...Object.entries(args.config ?? {}),

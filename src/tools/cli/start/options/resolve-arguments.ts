@@ -2,7 +2,7 @@ import { dirname, resolve } from 'node:path'
 import { currentDirectory } from '../../../../env/disk/absolute-path.ts'
 import { readNamedFile, realPath } from '../../../../env/disk/host-files.ts'
 import { withoutPlacement } from '../../../embedded/options/placement.ts'
-import { profileIn } from '../../../embedded/options/profiles.ts'
+import { DEFAULT_PROFILE, profileIn } from '../../../embedded/options/profiles.ts'
 import {
   forOneBroker,
   forTests,
@@ -126,7 +126,7 @@ async function withClones(
 
 /** Adds the command's defaults, and checks the result. @throws UsageError */
 function toStartArguments({ schemaRegistry, ...options }: CommandOptions): StartArguments {
-  const { profile = 'kafka', tls, tlsHosts } = options
+  const { profile = replacesKafka(options) ? 'kafka' : DEFAULT_PROFILE, tls, tlsHosts } = options
   const defaultPort = options.port === 0 ? 0 : DEFAULT_REGISTRY_PORT
   const { port = defaultPort } = typeof schemaRegistry === 'object' ? schemaRegistry : {}
   const { hosts = [] } = typeof tls === 'object' ? tls : {}

@@ -152,7 +152,7 @@ export const START: CommandDefinition = {
     {
       words: 'start',
       args: ['[FILE]'],
-      help: "Start a broker. FILE is the same as --config FILE. Without it, samsa uses Kafka's single-node defaults, but records and offsets do not expire. Press Ctrl-C to stop.",
+      help: 'Start a broker. FILE is the same as --config FILE. Without it, the profile is fast: consumers do not wait, and records and offsets do not expire. Press Ctrl-C to stop.',
       // The first spread sets the order, and the last one the headings.
       options: { ...GROUPED_FLAGS, ...START_FLAGS, ...GROUPED_FLAGS },
     },

@@ -1,11 +1,12 @@
 import { Kafka } from 'kafkajs'
 import { t } from '#tap'
-import { type RunningBroker, startBroker } from '../../../../../src/index.ts'
+import type { RunningBroker } from '../../../../../src/index.ts'
 import type {
   ClientSummary,
   ClientsOverview,
 } from '../../../../../src/tools/console/clients/clients.ts'
 import { assertMatch } from '../../../../support/assert-match.ts'
+import { startBroker } from '../../../../support/full-waits.ts'
 import type { Teardown } from '../../../../support/teardown.ts'
 import { until } from '../../../../support/until.ts'
 

@@ -1,9 +1,9 @@
 import { type Consumer, Kafka, logLevel } from 'kafkajs'
 import { type Test, t } from '#tap'
-import { startBroker, startCluster } from '../../../../../src/index.ts'
 import type { BrokerDiagnosis } from '../../../../../src/tools/console/clients/routes.ts'
 import { assertMatch } from '../../../../support/assert-match.ts'
 import { safeDisconnect } from '../../../../support/clients/kafkajs.ts'
+import { startBroker, startCluster } from '../../../../support/full-waits.ts'
 import { until } from '../../../../support/until.ts'
 
 /** Exceeds the time after which a sentence mentions that a consumer has not fetched. */

@@ -1,7 +1,7 @@
 import { Kafka } from 'kafkajs'
 import { type Test, t } from '#tap'
 import { silentLogger } from '../../../../../src/env/logger.ts'
-import { type ClusterOptions, startBroker } from '../../../../../src/index.ts'
+import type { ClusterOptions } from '../../../../../src/index.ts'
 import { reassign } from '../../../../../src/tools/admin/reassignments.ts'
 import { IDLE_MS } from '../../../../../src/tools/capture/recording.ts'
 import { openTap } from '../../../../../src/tools/cli/commands/traffic/open-tap.ts'
@@ -12,6 +12,7 @@ import type { ControlContext } from '../../../../../src/tools/embedded/control/c
 import { EmbeddedCluster } from '../../../../../src/tools/embedded/embedded-cluster.ts'
 import { assertMatch } from '../../../../support/assert-match.ts'
 import { clientOf, producerOf, safeDisconnect } from '../../../../support/clients/kafkajs.ts'
+import { startBroker } from '../../../../support/full-waits.ts'
 import { until } from '../../../../support/until.ts'
 
 function consoleAt(url: string) {

@@ -1,4 +1,4 @@
-// Records and committed offsets expire only if the user configures that.
+// Records and committed offsets expire only with the profile `kafka`, or if the user configures that.
 import { t } from '#tap'
 import { silentLogger } from '../../../../../src/env/logger.ts'
 import { type RunningBrokers, startBroker, startCluster } from '../../../../../src/index.ts'
@@ -18,12 +18,26 @@ async function afterEightDays(broker: RunningBrokers): Promise<typeof KEPT> {
 }
 
 t.test('a test broker and a cluster keep records and offsets', async (t) => {
-  for (const profile of ['test', 'kafka'] as const) {
+  for (const profile of ['test', 'strict', 'fast', 'ci'] as const) {
     await using broker = await startBroker({ clock: 'virtual', profile })
     t.strictSame(await afterEightDays(broker), KEPT, profile)
   }
   await using cluster = await startCluster({ clock: 'virtual', brokers: 2 })
   t.strictSame(await afterEightDays(cluster), KEPT)
+})
+
+t.test("the profile kafka has Kafka's retention", async (t) => {
+  await using broker = await startBroker({ clock: 'virtual', profile: 'kafka' })
+  t.strictSame(await afterEightDays(broker), EXPIRED)
+  const config = { 'offsets.topic.num.partitions': '1' }
+  await using cluster = await startCluster({
+    clock: 'virtual',
+    profile: 'kafka',
+    brokers: 1,
+    controllers: 1,
+    config,
+  })
+  t.strictSame(await afterEightDays(cluster), EXPIRED)
 })
 
 t.test('each setting of the user overrides the default', async (t) => {
@@ -37,7 +51,9 @@ t.test('each setting of the user overrides the default', async (t) => {
 for (const [flags, expected] of [
   [[], KEPT],
   [['--brokers', '1'], KEPT],
+  [['--profile', 'kafka'], EXPIRED],
   [['--container'], EXPIRED],
+  [['--container', '--profile', 'fast'], KEPT],
 ] as const) {
   const line = [
     'start',

@@ -1,15 +1,19 @@
-import { t } from '#tap'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { type Test, t } from '#tap'
 import { startBroker, startCluster } from '../../../../../src/index.ts'
 import { ApiKey } from '../../../../../src/protocol/api-keys.ts'
 import { ErrorCode } from '../../../../../src/protocol/errors.ts'
 import { assertMatch } from '../../../../support/assert-match.ts'
+import { SILENCE_MS } from '../../../../support/broker-fixture.ts'
 import { until } from '../../../../support/until.ts'
 import { WireClient } from '../../../../support/wire-client.ts'
 
 const HOUR_MS = 3_600_000
+const PATIENCE_MS = 15_000
+const NO_RECONNECTION_TIME = { 'samsa.group.disconnected.member.timeout.ms': '0' }
 const seed = { topics: { orders: null } }
 // Sessions never expire on the virtual clock.
-const OPTIONS = { profile: 'fast', clock: 'virtual', seed } as const
+const OPTIONS = { clock: 'virtual', seed } as const
 
 const subtopology = {
   subtopologyId: '0',
@@ -41,14 +45,19 @@ async function call(client: WireClient, apiKey: number, version: number, request
   return outcome.body
 }
 
+function connect(address: string): WireClient {
+  const client = WireClient.to(address)
+  t.teardown(() => client.close())
+  return client
+}
+
 async function join(
   address: string,
   kind: Kind,
   memberId: string,
   instanceId: string | null = null,
 ) {
-  const client = WireClient.to(address)
-  t.teardown(() => client.close())
+  const client = connect(address)
   await call(client, ApiKey.FindCoordinator, 0, { key: 'group' })
   const request = { groupId: 'group', memberId, memberEpoch: 0, instanceId, ...JOINS[kind] }
   const version = kind === 'Streams' ? 0 : 1
@@ -90,24 +99,222 @@ for (const kind of ['Consumer', 'Streams'] as const) {
   })
 }
 
-t.test('only idle consumer fetches for one byte return early', async (t) => {
-  await using broker = await startBroker(OPTIONS)
-  await using cluster = await startCluster({ ...OPTIONS, brokers: 1 })
-  await using unchanged = await startBroker({ seed })
-  const fetch = async (address: string, minBytes: number, timeoutMs: number) => {
-    const client = WireClient.to(address)
-    const topics = [
-      { topic: 'orders', partitions: [{ partition: 0, fetchOffset: 0, partitionMaxBytes: 1000 }] },
-    ]
-    const request = { replicaId: -1, maxWaitMs: HOUR_MS, minBytes, topics }
-    const { kind } = await client.send(ApiKey.Fetch, 4, request, { timeoutMs })
-    client.close()
-    return kind
+for (const kind of ['Consumer', 'Streams'] as const) {
+  t.test(`${kind} group: only a new member removes a disconnected static member`, async (t) => {
+    await using broker = await startBroker({ ...OPTIONS, config: NO_RECONNECTION_TIME })
+    const address = broker.bootstrapServers
+    const [a, b] = [await join(address, kind, 'a1', 'a'), await join(address, kind, 'b1', 'b')]
+    const dynamic = await join(address, kind, 'dynamic')
+    // This join is rejected. It ends the effect of the previous one, which was a new member's.
+    await join(address, kind, 'a2', 'a')
+    for (const each of [a, b, dynamic]) each.client.close()
+    const { members } = await until(async () => {
+      const returned = await join(address, kind, 'a2', 'a')
+      return returned.response.errorCode === 0 ? returned : undefined
+    }, 'the return')
+    await until(async () => !(await members()).includes('dynamic'), 'the removal')
+    await sleep(SILENCE_MS)
+    t.same(await members(), ['a2', 'b1'])
+    await join(address, kind, 'new')
+    await until(async () => !(await members()).includes('b1'), 'the removal')
+    t.same(await members(), ['a2', 'new'])
+  })
+}
+
+/** Connects a member of a classic group, which has not joined yet. */
+async function classicMember(address: string, groupInstanceId: string | null) {
+  const client = connect(address)
+  await call(client, ApiKey.FindCoordinator, 0, { key: 'group' })
+  // Version 0 of a subscription to `orders`, without user data.
+  const metadata = Buffer.from('\0\0\0\0\0\x01\0\x06orders\xff\xff\xff\xff', 'latin1')
+  const request = {
+    groupId: 'group',
+    sessionTimeoutMs: 60_000,
+    rebalanceTimeoutMs: HOUR_MS,
+    memberId: '',
+    groupInstanceId,
+    protocolType: 'consumer',
+    protocols: [{ name: 'range', metadata }],
   }
-  t.equal(await fetch(broker.bootstrapServers, 1, 15_000), 'response')
-  t.equal(await fetch(cluster.bootstrapServers, 1, 15_000), 'response')
-  t.equal(await fetch(broker.bootstrapServers, 2, 200), 'silence')
-  t.equal(await fetch(unchanged.bootstrapServers, 1, 200), 'silence')
+  const joinAs = (memberId: unknown) =>
+    call(client, ApiKey.JoinGroup, groupInstanceId === null ? 3 : 5, { ...request, memberId })
+  const sync = ({ memberId, generationId }: Record<string, unknown>) =>
+    call(client, ApiKey.SyncGroup, 3, {
+      groupId: 'group',
+      generationId,
+      memberId,
+      groupInstanceId,
+      assignments: [],
+    })
+  return { client, joinAs, sync }
+}
+
+async function describeClassic(address: string) {
+  const request = { groups: ['group'], includeAuthorizedOperations: false }
+  const { groups } = await call(connect(address), ApiKey.DescribeGroups, 4, request)
+  return (groups as { groupState: string; members: { groupInstanceId: string }[] }[])[0]!
+}
+
+t.test('classic group: a returning static member removes no other', async (t) => {
+  await using broker = await startBroker({ ...OPTIONS, config: NO_RECONNECTION_TIME })
+  const address = broker.bootstrapServers
+  const instances = async () =>
+    (await describeClassic(address)).members.map((each) => each.groupInstanceId).sort()
+  const [a, b] = [await classicMember(address, 'a'), await classicMember(address, 'b')]
+  const { memberId } = await a.joinAs('')
+  const joiningB = b.joinAs('')
+  await until(async () => (await instances()).length === 2, 'the second member')
+  await a.sync(await a.joinAs(memberId))
+  await b.sync(await joiningB)
+  const returned = await classicMember(address, 'a')
+  // The connections close while the group is stable, and after the checks that follow a join.
+  await sleep(SILENCE_MS)
+  for (const each of [a, b]) each.client.close()
+  await sleep(20)
+  await returned.sync(await returned.joinAs(''))
+  await sleep(SILENCE_MS)
+  t.same(await instances(), ['a', 'b'])
+})
+
+/** Sends a Fetch that asks to wait for an hour, and tests whether it returns early. */
+async function returnsEarly(
+  address: string,
+  timeoutMs: number,
+  more: object = {},
+  topic = 'orders',
+) {
+  const partitions = [{ partition: 0, fetchOffset: 0, partitionMaxBytes: 1000 }]
+  const request = {
+    replicaId: -1,
+    maxWaitMs: HOUR_MS,
+    minBytes: 1,
+    topics: [{ topic, partitions }],
+    forgottenTopicsData: [],
+    ...more,
+  }
+  const outcome = await connect(address).send(ApiKey.Fetch, 11, request, { timeoutMs })
+  if (outcome.kind !== 'response') return false
+  if (/"errorCode":[^0]/.test(JSON.stringify(outcome.body))) throw new Error('The fetch failed')
+  return true
+}
+
+t.test('a fetch outside a group returns early only if it continues a session', async (t) => {
+  await using broker = await startBroker(OPTIONS)
+  const address = broker.bootstrapServers
+  const first = {
+    replicaId: -1,
+    maxWaitMs: 0,
+    minBytes: 1,
+    sessionEpoch: 0,
+    forgottenTopicsData: [],
+  }
+  const partitions = [{ partition: 0, fetchOffset: 0, partitionMaxBytes: 1000 }]
+  const topics = [{ topic: 'orders', partitions }]
+  const { sessionId } = await call(connect(address), ApiKey.Fetch, 11, { ...first, topics })
+  const results = await Promise.all([
+    returnsEarly(address, SILENCE_MS),
+    returnsEarly(address, SILENCE_MS, { sessionEpoch: 0 }),
+    returnsEarly(address, PATIENCE_MS, { sessionId, sessionEpoch: 1 }),
+  ])
+  t.same(results, [false, false, true])
+})
+
+t.test('a share group, and the profile test, shorten no Fetch', async (t) => {
+  await using broker = await startBroker(OPTIONS)
+  await using unchanged = await startBroker({ ...OPTIONS, profile: 'test' })
+  await join(broker.bootstrapServers, 'Share', 'member')
+  await join(unchanged.bootstrapServers, 'Consumer', 'member')
+  const results = [broker, unchanged].map((each) => returnsEarly(each.bootstrapServers, SILENCE_MS))
+  t.same(await Promise.all(results), [false, false])
+})
+
+/** Each adds a member that consumes `orders`, and returns a function that removes it. */
+const MEMBERS: Record<string, (address: string) => Promise<() => Promise<unknown>>> = {
+  async classic(address) {
+    const { client, joinAs, sync } = await classicMember(address, null)
+    const joined = await joinAs('')
+    await sync(joined)
+    return () => call(client, ApiKey.LeaveGroup, 0, { groupId: 'group', memberId: joined.memberId })
+  },
+  consumer: (address) => modernMember(address, 'Consumer'),
+  streams: (address) => modernMember(address, 'Streams'),
+}
+
+async function modernMember(address: string, kind: Kind) {
+  const { client } = await join(address, kind, 'member')
+  const leave = { groupId: 'group', memberId: 'member', memberEpoch: -1 }
+  return () => call(client, ApiKey[`${kind}GroupHeartbeat`], kind === 'Streams' ? 0 : 1, leave)
+}
+
+/** Starts two brokers. The one that leads the topics does not coordinate the group. */
+async function startApart(t: Test) {
+  const cluster = await startCluster({ clock: 'virtual', brokers: 2, controllers: 1 })
+  t.teardown(() => cluster.close())
+  const addresses = cluster.bootstrapServers.split(',')
+  const client = connect(addresses[0]!)
+  const nodeId = await until(async () => {
+    const found = await call(client, ApiKey.FindCoordinator, 0, { key: 'group' })
+    return found.errorCode === 0 ? found : undefined
+  }, 'the coordinator').then((found) => Number(found.nodeId))
+  const assignments = [{ partitionIndex: 0, brokerIds: [1 - nodeId] }]
+  const [coordinator, leader] = [addresses[nodeId], addresses[1 - nodeId]]
+  for (const name of ['orders', 'other']) {
+    const topics = [{ name, numPartitions: -1, replicationFactor: -1, assignments, configs: [] }]
+    await call(client, ApiKey.CreateTopics, 7, { topics, timeoutMs: PATIENCE_MS })
+    await until(() => returnsEarly(leader!, PATIENCE_MS, { maxWaitMs: 0 }, name).catch(() => false))
+  }
+  await until(async () => (await describeClassic(coordinator!)).groupState === 'Dead')
+  return { cluster, coordinator: coordinator!, leader: leader! }
+}
+
+for (const [type, addMember] of Object.entries(MEMBERS)) {
+  t.test(`a fetch returns early while a ${type} group consumes its topic`, async (t) => {
+    await using broker = await startBroker({
+      ...OPTIONS,
+      seed: { topics: { orders: null, other: null } },
+    })
+    const address = broker.bootstrapServers
+    const leave = await addMember(address)
+    const results = await Promise.all([
+      returnsEarly(address, PATIENCE_MS),
+      returnsEarly(address, SILENCE_MS, { minBytes: 2 }),
+      returnsEarly(address, SILENCE_MS, {}, 'other'),
+    ])
+    t.same(results, [true, false, false])
+    await leave()
+    t.equal(await returnsEarly(address, SILENCE_MS), false)
+  })
+
+  t.test(`a fetch returns early for a ${type} group on another broker`, async (t) => {
+    const { cluster, coordinator, leader } = await startApart(t)
+    t.equal(await returnsEarly(leader, SILENCE_MS), false)
+    await addMember(coordinator)
+    const results = [
+      returnsEarly(leader, PATIENCE_MS),
+      returnsEarly(leader, SILENCE_MS, {}, 'other'),
+    ]
+    t.same(await Promise.all(results), [true, false])
+    t.notMatch(await cluster.report(), /consumed-topics/)
+  })
+}
+
+t.test('a fetch returns early while a classic group on another broker rebalances', async (t) => {
+  const { coordinator, leader } = await startApart(t)
+  await MEMBERS.classic!(coordinator)
+  t.equal(await returnsEarly(leader, PATIENCE_MS), true)
+  void (await classicMember(coordinator, null)).joinAs('').catch(() => {})
+  await until(async () => (await describeClassic(coordinator)).groupState === 'PreparingRebalance')
+  // Another topic makes the leader repeat its query.
+  t.equal(await returnsEarly(leader, SILENCE_MS, {}, 'other'), false)
+  t.equal(await returnsEarly(leader, PATIENCE_MS), true)
+})
+
+t.test('a fetch waits in full after the members on another broker have left', async (t) => {
+  const { coordinator, leader } = await startApart(t)
+  const leave = await MEMBERS.consumer!(coordinator)
+  t.equal(await returnsEarly(leader, PATIENCE_MS), true)
+  await leave()
+  t.equal(await returnsEarly(leader, SILENCE_MS), false)
 })
 
 t.test('an idle ShareFetch returns early', async (t) => {

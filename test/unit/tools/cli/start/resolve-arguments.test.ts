@@ -44,6 +44,12 @@ t.test('flags and variables override the project file', async (t) => {
     ['schemaRegistry: true', '', 'schemaRegistryPort', 8081],
     ['schemaRegistry: false', '', 'schemaRegistryPort', undefined],
     ['schemaRegistry: true', '--memory --control-port 0', 'schemaRegistryPort', 0],
+    ['port: 1', '', 'profile', 'fast'],
+    ['port: 1', '--no-project', 'profile', 'fast'],
+    ['port: 1', '--memory --control-port 0', 'profile', 'fast'],
+    ['port: 1', 'a.properties', 'profile', 'kafka'],
+    ['port: 1', '--container', 'profile', 'kafka'],
+    ['profile: fast', '--container', 'profile', 'fast'],
     ['profile: fast', '', 'profile', 'ci', { SAMSA_PROFILE: 'ci' }],
     ['profile: fast', '--profile test', 'profile', 'test', { SAMSA_PROFILE: 'ci' }],
     [

@@ -55,7 +55,7 @@ final class BrokerProcess {
     List<String> command = new ArrayList<>(List.of(executable, "start", "--json", "--memory"));
     command.addAll(List.of("--port", "0", "--control-port", "0"));
     String profile = System.getenv().getOrDefault("SAMSA_PROFILE", "");
-    if (!hasProject()) command.addAll(List.of("--profile", profile.isEmpty() ? "test" : profile));
+    if (!hasProject()) command.addAll(List.of("--profile", profile.isEmpty() ? "fast" : profile));
     command.addAll(List.of("--log-level", "warn", "--exit-with-parent"));
     command.addAll(options);
     var builder = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT);

@@ -4,7 +4,7 @@ import { namedPathType } from '../../../../../env/disk/host-files.ts'
 import { onStopSignal } from '../../../../../env/process/signals.ts'
 import { pause, systemClock } from '../../../../../env/time/clock.ts'
 import { listed } from '../../../../../util/format.ts'
-import { profileIn } from '../../../../embedded/options/profiles.ts'
+import { DEFAULT_PROFILE, profileIn } from '../../../../embedded/options/profiles.ts'
 import { overridePathOf } from '../../../../embedded/project/override-path.ts'
 import type { CommandContext, CommandOutput } from '../../../context/command.ts'
 import {
@@ -143,7 +143,7 @@ function describeEditedFiles(state: BrokerState): readonly string[] {
 function describeOtherChanges(state: BrokerState, environment: Environment): readonly string[] {
   const { options, hasFlags, isRestored } = state.project!
   const profile =
-    profileIn(environment) ?? (hasFlags ? state.profile : (options?.profile ?? 'kafka'))
+    profileIn(environment) ?? (hasFlags ? state.profile : (options?.profile ?? DEFAULT_PROFILE))
   const hasOtherProfile = state.profile !== undefined && state.profile !== profile
   return [
     ...describeRelease(state),
