@@ -47,7 +47,7 @@ t.test(
     const machines = new Machines(temporaryDirectory(t), LAPTOP)
     // This runs after the clients have disconnected. The sandbox ends all other processes.
     t.teardown(() => machines.run(LAPTOP, 'samsa stop || true'))
-    await machines.run(SAMSA, 'samsa start --background')
+    await machines.run(SAMSA, 'samsa start --background --profile kafka')
     machines.name('CLUSTER_ID', machines.metaProperty(SAMSA, 'cluster.id'))
     const addresses = [SAMSA, ...APACHE_KAFKA, LAPTOP].map((node) => `node${node}:9092`)
     const clients = await Clients.start(t, addresses, classes)

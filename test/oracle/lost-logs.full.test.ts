@@ -64,6 +64,7 @@ class Cluster {
     const options = ['--cluster-id', 'c2Ftc2EtdGVzdC1jbHVzdA', '--data-dir', this.path(id)]
     const node = new Samsa(this.t, this.#directory, [
       'start',
+      '--profile=kafka',
       '--no-console',
       ...options,
       ...settings,

@@ -50,7 +50,7 @@ export class Workspace {
   }
 
   start(options: string, environment = {}): Samsa {
-    const args = `start --no-console --log-level warn ${options}`.split(' ')
+    const args = `start --profile kafka --no-console --log-level warn ${options}`.split(' ')
     return new Samsa(this.t, this.#directory, args, environment)
   }
 

@@ -57,7 +57,7 @@ t.test('the same command completes the load of a clone after a kill', async (t) 
   copyClone(machine)
   const line = 'start --background --seed incident'
   // The group's offsets are written after the records.
-  const killed = await machine.run('a', line, { INTERRUPT_AT: '__consumer_offsets-9' })
+  const killed = await machine.run('a', line, { INTERRUPT_AT: '__consumer_offsets-0' })
   t.not(killed.exitCode, 0)
   t.ok(existsSync(machine.path('a/samsa-data/shop.orders-0')), 'a part is loaded')
   t.match(await machine.run('a', line), { exitCode: 0, stderr: /did not finish loading/ })

@@ -176,7 +176,7 @@ t.test('start holds a topic too, until its own confirmation', async (t) => {
   t.has(await machine.run('a', 'up'), { stderr: '' }, 'the flag does not make the broker differ')
 })
 
-t.test("only a properties file and a container have Kafka's retention", async (t) => {
+t.test("only the profile kafka has Kafka's retention", async (t) => {
   const properties = 'process.roles=broker,controller\nlog.dirs=kafka-logs'
   await using machine = new Machine(t, { 'a/server.properties': properties })
   machine.defaultPort = await freePort()
@@ -186,6 +186,7 @@ t.test("only a properties file and a container have Kafka's retention", async (t
     'start --background --memory --brokers 1': '-1',
     'start --background --set log.retention.minutes=1': '60000',
     'start --background --set log.retention.hours=168': '604800000',
+    'start --background --memory --profile kafka': '604800000',
     'start --background server.properties': '604800000',
     'start --background --memory --container': '604800000',
     'start --background --memory --control-port 0': '-1',

@@ -61,6 +61,8 @@ t.test('a start names the default that overrides its retention', async (t) => {
   await machine.run('a', 'stop')
   const limited = `${start} --set log.retention.hours=1`
   t.match((await machine.run('a', limited)).stderr, /log.retention.hours has no effect.*broker ''/)
+  await machine.run('a', 'stop')
+  t.has(await machine.run('a', `${start} --profile kafka`), { exitCode: 0, stderr: '' })
   const advice = `configs set broker  log.retention.ms=3600000 -b localhost:${port}`
   t.has(await machine.run('a', advice), { exitCode: 0 })
   await machine.run('a', 'stop')

@@ -97,6 +97,8 @@ export class ClusterSettings {
       (id) => `${id}@${addresses.controller(id)}`,
     )
     const extra = options.extraListener ? `,${options.extraListener.name}:PLAINTEXT` : ''
+    // A separate process can stall by itself on a busy machine, and would then be fenced.
+    const hasShortTimeouts = profile !== 'kafka' && addresses === IN_MEMORY_ADDRESSES
     this.#common = new Map([
       ['default.replication.factor', replicas],
       ['offsets.topic.replication.factor', replicas],
@@ -104,7 +106,7 @@ export class ClusterSettings {
       ['transaction.state.log.min.isr', minIsr],
       ['share.coordinator.state.topic.replication.factor', replicas],
       ['share.coordinator.state.topic.min.isr', minIsr],
-      ...(profile === 'kafka' ? [] : Object.entries(TEST_PROFILE)),
+      ...(hasShortTimeouts ? Object.entries(TEST_PROFILE) : []),
       ...producerIdDefaults(...(options.ports ?? [options.port])),
       ...profileProperties(profile),
       ...security.settings,

@@ -1,6 +1,9 @@
 import { t } from '#tap'
 import { BrokerConfig } from '../../../../../src/metadata/config/broker-config.ts'
-import { ClusterSettings } from '../../../../../src/tools/embedded/cluster/cluster-settings.ts'
+import {
+  ClusterSettings,
+  type ClusterSettingsOptions,
+} from '../../../../../src/tools/embedded/cluster/cluster-settings.ts'
 
 t.test('no client port collides with an in-memory listener', async (t) => {
   for (let port = 9090; port < 9098; port++) {
@@ -22,4 +25,24 @@ t.test('no client port collides with an in-memory listener', async (t) => {
       t.equal(new Set(ports).size, 3)
     }
   }
+})
+
+t.test('only nodes that share a process have short timeouts', async (t) => {
+  const sessionTimeoutMs = (more: Partial<ClusterSettingsOptions>): string | undefined =>
+    new ClusterSettings({
+      brokers: 2,
+      controllers: 1,
+      profile: 'fast',
+      port: 0,
+      racks: [],
+      config: {},
+      security: { settings: new Map(), protocol: 'PLAINTEXT' },
+      ...more,
+    })
+      .broker(0, '/data')
+      .get('broker.session.timeout.ms')
+  const addresses = { inner: () => 'localhost:0', controller: () => 'localhost:1' }
+  t.equal(sessionTimeoutMs({}), '1000')
+  t.equal(sessionTimeoutMs({ profile: 'kafka' }), undefined)
+  t.equal(sessionTimeoutMs({ addresses }), undefined)
 })
