@@ -82,16 +82,17 @@ async function measureAll(
   { rounds, amount, report }: BenchmarkOptions,
 ): Promise<void> {
   const results: { peer: Peer; row: string; round: number; ms: Promise<number | undefined> }[] = []
-  const withoutJava = new Set<Peer>()
+  const failedInJvm = new Set<string>()
   for (let round = amount(0, 1); round <= rounds; round++) {
     for (const [row, scenario] of scenarios) {
       for (const peer of peers) {
         const isJava = JAVA_ROWS.includes(row)
-        if (isJava && withoutJava.has(peer)) continue
+        const cell = `${row} on ${peer.name}`
+        if (failedInJvm.has(cell)) continue
         const ms = measure(peer, scenario, `${row}-${round}`)
         results.push({ peer, row, round, ms })
         if (!isJava) await Promise.race([ms, sleep(BUSY_MS)])
-        else if ((await ms) === undefined) withoutJava.add(peer)
+        else if ((await ms) === undefined) failedInJvm.add(cell)
       }
     }
   }

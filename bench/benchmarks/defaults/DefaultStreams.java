@@ -1,3 +1,4 @@
+import java.time.Duration;
 import java.util.Map;
 import java.util.Properties;
 import java.util.Scanner;
@@ -44,12 +45,16 @@ public class DefaultStreams {
     builder.stream(topic, Consumed.with(Serdes.String(), Serdes.String()))
         .foreach((key, value) -> received.complete(value));
     var streams = new KafkaStreams(builder.build(), config);
-    try (streams) {
+    try {
       streams.start();
       if (!received.get(30, TimeUnit.SECONDS).equals(topic)) {
         throw new IllegalStateException("The record was not received");
       }
       Thread.sleep(IDLE_MS);
+    } finally {
+      if (!streams.close(Duration.ofSeconds(30))) {
+        throw new IllegalStateException("Kafka Streams did not close");
+      }
     }
     return (System.nanoTime() - startedNs) / 1e6 - IDLE_MS;
   }
