@@ -1,5 +1,4 @@
 # yaml-language-server: $schema=node_modules/samsa/docs/samsa.schema.json
-profile: fast
 port: 9192
 schemaRegistry: true
 config:

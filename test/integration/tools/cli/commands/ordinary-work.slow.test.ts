@@ -139,7 +139,7 @@ t.test('an open transaction stops an export only if it hides a committed record'
   await begin('open')
   await earlier.commit()
   await (await begin('aborted')).abort()
-  t.match(await run(line), [/^exported 2 /])
+  t.match((await run(line)).join(), /^exported 2 /)
   const incomplete = { message: /incomplete: t-0 stops at offset 2/ }
   await t.rejects(run(`${line} --until 100`, { clock: fastClock }), incomplete)
   await (await begin('later')).commit()
@@ -152,7 +152,7 @@ t.test('a single line on stdin is a row, also with a list of objects', async (t)
   const row = { id: 'o1', items: [{ sku: 'a' }] }
   const stdinOf = (text: string) => ({ input: () => ReadableStream.from([Buffer.from(text)]) })
   await run('import carts -', stdinOf(`${JSON.stringify(row)}\n`))
-  t.match(await broker.topic('carts').records(), [{ value: JSON.stringify(row) }])
+  t.equal((await broker.waitForMessages('carts')).at(-1)!.value, JSON.stringify(row))
   const indented = stdinOf(JSON.stringify(row, undefined, 2))
   await t.rejects(run('import carts -', indented), /one JSON document/)
 })
@@ -166,12 +166,12 @@ t.test('an empty path is a usage error in every command', async (t) => {
     forms.map((form) => ({ ...form, options: { ...common, ...form.options } })),
   )
   for (const { words, args = [], options } of forms) {
-    const operands = args.map((arg) => (isPath(arg) ? 'x' : '1'))
+    const operands: string[] = args.map((arg) => (isPath(arg) ? 'x' : '1'))
     for (const [name, { value }] of Object.entries(options)) {
       if (isPath(value)) lines.push([...words.split(' '), `--${name}`, '', ...operands])
     }
     for (const [index, arg] of args.entries()) {
-      if (isPath(arg)) lines.push([...words.split(' '), ...operands.with(index, '')])
+      if (isPath(arg)) lines.push([...words.split(' '), ...operands.toSpliced(index, 1, '')])
     }
   }
   t.ok(lines.length > 20, `${lines.length} paths`)

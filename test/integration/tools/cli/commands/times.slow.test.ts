@@ -124,7 +124,7 @@ t.test("a reset's preview has the timestamp of each next record", async (t) => {
   ])
 })
 
-t.test('a time of day is local, unless it is a plausible range of offsets', async (t) => {
+t.test('a time of day is local', async (t) => {
   const { broker, run } = await start(t)
   const at = (hour: number, minutes: number) => new Date().setHours(hour, minutes, 0, 0)
   const times = [at(9, 0), at(10, 0), at(10, 30), at(14, 10)]
@@ -137,11 +137,8 @@ t.test('a time of day is local, unless it is a plausible range of offsets', asyn
   t.equal(await values('--from 10:30 --until 14:10'), '2')
   t.equal(await values('--from @10:30'), '23')
   t.equal(await values('--until 9:30'), '0')
-  await t.rejects(
-    run('consume day --from 10:30'),
-    /is ambiguous\. For a time of day, write --from @10:30\. For offsets, write --from 10 --until 30/,
-  )
-  await t.rejects(values('--from 2:05'), /is ambiguous/)
+  t.equal(await values('--from 10:30'), '23')
+  t.equal(await values('--from 2:05'), '0123')
   t.equal(await values('--from 2:5'), '23')
   t.strictSame(await run('consume day -o 1:10'), { lines: ['1', '2', '3'], notices: [] })
 })
