@@ -39,7 +39,7 @@ for (const options of [[], ['--control-port', '0'], ['--brokers', '3']]) {
     t.match(broker.stderr, /was removed or replaced while the node was running/)
     t.strictSame(
       fs.readdirSync(data).filter((name) => name !== '.lock'),
-      ['.gitignore'],
+      ['.gitignore', '.samsa-ports'],
     )
   })
 }

@@ -20,7 +20,7 @@ function setUp(t: Teardown) {
   return { home, environment, start, run }
 }
 
-t.test('only commands that read find a secured local broker', async (t) => {
+t.test('control commands find a secured local broker', async (t) => {
   const { home, environment, run } = setUp(t)
   const { port } = await (await run('start --memory --port 0 --user admin --background')).ready()
   t.teardown(() => run(`stop ${port}`))
@@ -28,7 +28,7 @@ t.test('only commands that read find a secured local broker', async (t) => {
   t.match(await run('health'), { exitCode: 0, stdout: /^ok: / })
   t.match(await run('journal'), { exitCode: 0, stdout: /^NUMBER/, stderr: /starts recording/ })
   for (const line of ['reset', 'journal clear']) {
-    t.match(await run(line), { exitCode: 2, stderr: /--control-port/ }, line)
+    t.match(await run(line), { exitCode: 0, stderr: /^$/ }, line)
   }
 
   await run('user create bob -p secret')

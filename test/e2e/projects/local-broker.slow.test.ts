@@ -97,6 +97,8 @@ t.test('two fixed ports reach one server, with its protections', async (t) => {
   const text = `port: 0\ncontrolPort: ${control}\nconsolePort: ${page}\nusers: { ada: x }`
   await using machine = new Machine(t, { [A]: text })
   await machine.run('a', 'up')
+  await machine.run('a', 'produce orders x')
+  t.strictSame((await json(machine, 'a', 'journal')).entries, [], 'an unused API observes nothing')
   t.match(await machine.run('a', `snapshot --control ${control}`), SILENT)
   t.equal((await json(machine, 'a', `snapshot list --control ${page}`)).snapshots.length, 1)
   for (const port of [control, page])

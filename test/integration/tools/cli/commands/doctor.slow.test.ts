@@ -31,13 +31,14 @@ async function publishRecord(
 ): Promise<Disposable> {
   const disk = new NodeDisk()
   const directory = createStateDirectory(disk, new URL(consoleUrl).port, environment)
-  const none = { directories: null, controlUrl: null, schemaRegistryUrl: null, logins: null }
+  const none = { directories: null, schemaRegistryUrl: null, logins: null }
   publishState(directory, {
     isBackground: false,
     pid: process.pid,
     startedMs: 0,
     addresses,
     consoleUrl,
+    controlUrl: new URL(consoleUrl).origin,
     ...none,
   })
   const lock = await disk.lock(directory)
@@ -63,7 +64,7 @@ t.test("doctor uses admin requests if the recorded console is a crashed broker's
     record[Symbol.dispose]()
     await t.rejects(
       run(['health', '-b', broker.bootstrapServers]),
-      /no local samsa broker with a console/,
+      /no local samsa broker found/,
     )
   }
   using _record = await publishRecord(broker.bootstrapServers, broker.consoleUrl!, environment)
