@@ -65,6 +65,8 @@ async function start(t: Test, options: readonly string[], variables = {}) {
     if (!response.ok) throw new Error(`${url}: ${await response.text()}`)
     return response.text()
   }
+  // The first request starts the journal.
+  await get(new URL(`${controlUrl}/health`))
   return {
     samsa,
     home,

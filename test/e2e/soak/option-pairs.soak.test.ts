@@ -48,7 +48,7 @@ const SECURITY = ['--tls', '--user alice']
 /** An option on the left must be rejected with any option on the right. Every other pair must work. */
 const CONFLICTS: readonly (readonly [string[], string[]])[] = [
   [['--memory'], ['--data-dir data']],
-  [['--console-port 9080'], ['--no-console', '--control-port 9644']],
+  [['--console-port 9080'], ['--no-console']],
   [['--port 9093'], ['--controller-port 9093', ...PROPERTIES_FILES]],
   [PROPERTIES_FILES, [...LISTENERS, ...SECURITY]],
   [
