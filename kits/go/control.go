@@ -16,6 +16,7 @@ var goNames = strings.NewReplacer(
 	"the option allowSkipped", "Broker.AllowSkipped",
 	"see settleMs", "see Broker.Settle",
 	"pass an empty list as groups", "set Broker.AllowNoGroups",
+	"while their poll() is called", "while their poll() is called: see WaitForAssignmentPolling",
 	"waitForIdle", "WaitForIdle",
 	"waitForProcessed", "WaitForProcessed",
 )
@@ -69,7 +70,12 @@ func (b *Broker) logWarnings(warnings []string) {
 // Call sends a request to the control API and decodes the JSON response into result, unless that is nil.
 func (b *Broker) Call(method, path string, body, result any) {
 	b.t.Helper()
-	if err := b.call(method, path, body, result); err != nil {
+	b.failOn(b.call(method, path, body, result))
+}
+
+func (b *Broker) failOn(err error) {
+	b.t.Helper()
+	if err != nil {
 		// Report before deferred calls close the clients.
 		b.logReport()
 		b.t.Fatalf("samsa: %v", err)

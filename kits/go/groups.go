@@ -3,6 +3,7 @@ package samsa
 import (
 	"math"
 	"net/url"
+	"time"
 )
 
 // Lag returns the total consumer lag of a group, in records.
@@ -42,6 +43,28 @@ func (b *Broker) WaitForAssignmentWith(group string, options Spec) {
 	b.wait("assignment", Spec{"groupId": group}.with(options), nil)
 }
 
+// pollPause is the pause between two polls, which may return immediately.
+const pollPause = 5 * time.Millisecond
+
+// WaitForAssignmentPolling is like WaitForAssignmentWith, for a consumer that fetches only while the test polls it.
+// It calls poll repeatedly in this goroutine, and returns the records of all calls. poll must not block for long.
+func (b *Broker) WaitForAssignmentPolling[T any](group string, options Spec, poll func() []T) []T {
+	b.t.Helper()
+	body := Spec{"groupId": group, "timeoutMs": b.Timeout.Milliseconds()}.with(options)
+	done := make(chan error, 1)
+	go func() { done <- b.call("POST", "/wait/assignment", body, nil) }()
+	var records []T
+	for {
+		records = append(records, poll()...)
+		select {
+		case err := <-done:
+			b.failOn(err)
+			return records
+		case <-time.After(pollPause):
+		}
+	}
+}
+
 // WaitForCommit waits until a group has committed this offset, or a later one, in any partition of a topic.
 func (b *Broker) WaitForCommit(group, topic string, offset int64) {
 	b.t.Helper()
@@ -67,8 +90,8 @@ func (b *Broker) WaitForAllProcessed(group string) {
 	b.wait("processed", Spec{"groupId": group, "allowSkipped": b.AllowSkipped}, nil)
 }
 
-// WaitForIdle waits until every group with members has processed all records, and no transaction is open.
-// The given groups must be running (default: any one, if the test has written records and AllowNoGroups is not set).
+// WaitForIdle waits until the groups have processed all records, and no transaction is open.
+// They must be running (default: all groups with members; without AllowNoGroups, a test that has written records needs one).
 func (b *Broker) WaitForIdle(groups ...string) {
 	b.t.Helper()
 	spec := Spec{"allowSkipped": b.AllowSkipped, "settleMs": b.Settle.Milliseconds()}

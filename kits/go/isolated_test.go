@@ -59,3 +59,21 @@ func TestAFaultThatNeverFiredFailsTheTest(t *testing.T) {
 		})
 	}
 }
+
+func TestASubtestsResetFailsForAFaultOfItsParent(t *testing.T) {
+	shared := samsa.Isolated(t)
+	shared.Fault("drop", samsa.Spec{"api": "Produce"})
+	defer func() { expect(t, strings.Contains(fmt.Sprint(recover()), "a reset removed it"), true) }()
+	shared.For(&scope{failedTest{TB: t}})
+}
+
+func TestAPollingWaitFailsAtItsTimeout(t *testing.T) {
+	test := &scope{failedTest{TB: t}}
+	defer test.end()
+	polls := 0
+	defer func() { expect(t, strings.Contains(fmt.Sprint(recover()), "waited 200 ms") && polls > 1, true) }()
+	samsa.Isolated(test).WaitForAssignmentPolling("billing", samsa.Spec{"timeoutMs": 200}, func() []string {
+		polls++
+		return nil
+	})
+}

@@ -44,7 +44,7 @@ func TestEachFailureIsReportedOnceAndLeavesNothingBehind(t *testing.T) {
 		broker.Topics("orders")
 		broker.Produce("orders", "a")
 		broker.AdvanceClock(time.Hour)
-		broker.Fault("drop", samsa.Spec{"api": "Produce", "topic": "odrers", "probability": 0.5})
+		broker.Fault("drop", samsa.Spec{"api": "Produce", "topic": "odrers"}).Stop()
 		subtest.end()
 		expect(t, len(subtest.log), 1)
 		expect(t, strings.Count(subtest.log[0], "orders: 1 record"), 1)

@@ -68,12 +68,11 @@ func Start(t testing.TB, options ...string) *Broker {
 	}
 	t.Cleanup(process.stop)
 	broker := process.handle(t)
-	var test struct{ ID int64 }
-	broker.Call("POST", "/tests", Spec{"reset": ResetNone}, &test)
+	broker.Call("POST", "/tests", Spec{"reset": ResetNone}, nil)
 	t.Cleanup(func() {
 		t.Helper()
 		broker.reportFailure()
-		broker.callAndWarn("DELETE", fmt.Sprintf("/tests/%d", test.ID), nil)
+		broker.callAndWarn("POST", "/check", nil)
 	})
 	return broker
 }
@@ -168,9 +167,10 @@ func (b *Broker) Topics(names ...string) {
 }
 
 // Reset restores the seed and the virtual clock, and stops all faults. Clients stay connected.
+// It fails the test if it removes a fault that never fired.
 func (b *Broker) Reset() {
 	b.t.Helper()
-	b.callAndWarn("POST", fmt.Sprintf("/reset?keepTopics=%t", cmp.Or(b.ResetMode, ResetAll) != ResetAll), nil)
+	b.callAndWarn("POST", fmt.Sprintf("/reset?checkFaults=true&keepTopics=%t", cmp.Or(b.ResetMode, ResetAll) != ResetAll), nil)
 }
 
 // Snapshot saves all topics, records and groups, and returns a function that restores them.

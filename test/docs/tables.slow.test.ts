@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { Kafka } from 'kafkajs'
-import { expectWarning, t } from '#tap'
+import { t } from '#tap'
 import { type FaultSpec, startBroker } from '../../src/index.ts'
 import { ConfigResourceType } from '../../src/metadata/config/resource.ts'
 import { faultKinds } from '../../src/tools/embedded/faults/check-spec.ts'
@@ -64,7 +64,6 @@ t.test('each kind of fault is listed, with equivalent code and JSON', async (t) 
 })
 
 t.test('selectors and triggers are listed', async (t) => {
-  expectWarning(t, /api=Produce error=UNKNOWN_SERVER_ERROR .* never fired/)
   await using broker = await startBroker()
   const produce = { kind: 'error', api: 'Produce', error: 'UNKNOWN_SERVER_ERROR' } as const
   const selectors = rowsOf(FAULTS, 'Selectors').flatMap(([names]) => names!.match(/\w+/g))
@@ -89,6 +88,7 @@ t.test('selectors and triggers are listed', async (t) => {
     const expected = spec.once ? { ...produce, times: 1 } : broker.faults.add(spec).spec
     t.strictSame(inCode(broker.faults.add(produce)).spec, expected, code!)
   }
+  await broker.faults.clear()
 })
 
 t.test('each metric is listed, with its type, labels and meaning', async (t) => {

@@ -75,7 +75,7 @@ export const EXCLUSIONS: Readonly<Record<string, readonly string[]>> = {
     ...api('RunningBrokers', 'close'),
     ...control(`PUT /share-groups/{groupId}/offsets, POST /groups/{groupId}/rebalance,
       POST /groups/{groupId}/redeliver, POST /reset/undo, POST /tests, DELETE /tests/{id},
-      POST /isolated-brokers, DELETE /isolated-brokers/{id}`),
+      POST /check, POST /isolated-brokers, DELETE /isolated-brokers/{id}`),
     ...pages('DELETE /groups/{groupId}, DELETE /topics/{topic}, POST /topics/{topic}/configs'),
   ],
   'It adds a serializer to the timed console producer or consumer.': tools(`avro-console-producer,

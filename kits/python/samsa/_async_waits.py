@@ -1,12 +1,13 @@
 """The waits as coroutines."""
 
-from collections.abc import Mapping
+from collections.abc import Awaitable, Callable, Mapping
 from typing import Any
+lazy import asyncio
 
 from ._control import ControlClient, given
 from ._errors import issue_warnings
 from ._faults import Fault
-from ._waits import idle_spec
+from ._waits import POLL_PAUSE_SECONDS, idle_spec, records_of
 
 __tracebackhide__ = True
 
@@ -21,8 +22,21 @@ class AsyncWaits:
         spec = {"topic": topic, "count": count, "decode": True, **options}
         return list((await self._wait("messages", spec))["records"])
 
-    async def wait_for_assignment(self, group_id: str, **options: Any) -> dict[str, Any]:
-        return dict(await self._wait("assignment", {"group_id": group_id, **options}))
+    async def wait_for_assignment(
+        self, group_id: str, *, poll: Callable[[], Awaitable[object]] | None = None, **options: Any
+    ) -> dict[str, Any]:
+        spec = {"group_id": group_id, **options}
+        if poll is None:
+            return dict(await self._wait("assignment", spec))
+        waiting = asyncio.create_task(self._wait("assignment", spec))
+        polled = []
+        try:
+            while not waiting.done():
+                polled += records_of(await poll())
+                await asyncio.wait([waiting], timeout=POLL_PAUSE_SECONDS)
+        finally:
+            waiting.cancel()
+        return {**waiting.result(), "polled": polled}
 
     async def wait_for_processed(self, group_id: str, topic: str | None = None, **options: Any) -> None:
         await self._wait("processed", {"group_id": group_id, **given(topic=topic), **options})

@@ -4,13 +4,14 @@ import copy
 import hashlib
 import os
 from collections.abc import Iterator, Mapping, Sequence
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
+from http.client import HTTPException
 from pathlib import Path
 from typing import Any
 
 from ._async_waits import AsyncWaits
 from ._control import TOKEN_VARIABLE, given
-from ._errors import issue_warnings
+from ._errors import issue_warnings, secondary_to
 from ._faults import FaultOperations
 from ._names import python_advice
 from ._options import (
@@ -114,7 +115,7 @@ class Samsa(SeedOperations, RecordOperations, FaultOperations):
                 for each in seed if isinstance(seed, Sequence) and not isinstance(seed, str) else [seed]:
                     self.seed(each)
         except BaseException:
-            self.close()
+            self._process.stop()
             raise
 
     def _add_login(self, user: str | None, path: Path) -> None:
@@ -139,18 +140,26 @@ class Samsa(SeedOperations, RecordOperations, FaultOperations):
         return not self._is_closed and self._process.is_running()
 
     def close(self) -> None:
+        """Stops the broker, and then raises :class:`SamsaError` if a fault never fired."""
         if self._host is not None:
             if self._is_running():
                 self._is_closed = True
                 issue_warnings(self._host._request("DELETE", self._path))
             return
-        self._process.stop()
+        try:
+            # The process may be exiting, as after Ctrl-C.
+            with suppress(OSError, HTTPException):
+                if self._is_running():
+                    issue_warnings(self._request("POST", "/check"))
+        finally:
+            self._process.stop()
 
     def __enter__(self) -> Samsa:
         return self
 
-    def __exit__(self, *_: object) -> None:
-        self.close()
+    def __exit__(self, _type: object, error: BaseException | None, _traceback: object) -> None:
+        with secondary_to(error):
+            self.close()
 
     @property
     def aio(self) -> AsyncWaits:
@@ -185,9 +194,11 @@ class Samsa(SeedOperations, RecordOperations, FaultOperations):
     def reset(self, keep_topics: bool = False) -> None:
         """Restores the seed and the virtual clock, and stops all faults. Clients stay connected.
 
+        Raises :class:`SamsaError` afterwards if it has removed a fault that never fired.
+
         :param keep_topics: keep topics and running consumers, and delete only records and groups without members
         """
-        issue_warnings(self._request("POST", "/reset", query={"keep_topics": keep_topics}))
+        issue_warnings(self._request("POST", "/reset", query={"keep_topics": keep_topics, "check_faults": True}))
 
     @contextmanager
     def test_scope(self, reset: str = "all", name: str | None = None) -> Iterator[Samsa]:
@@ -197,12 +208,17 @@ class Samsa(SeedOperations, RecordOperations, FaultOperations):
         :param name: scopes with different names count as concurrent, unless one is ``OUTER/INNER``
         """
         test = self._request("POST", "/tests", body=given(reset=reset, name=name))
+        error = None
         try:
             issue_warnings(test)
             yield self
+        except BaseException as raised:
+            error = raised
+            raise
         finally:
-            if self._is_running():
-                issue_warnings(self._request("DELETE", f"/tests/{test['id']}"))
+            with secondary_to(error):
+                if self._is_running():
+                    issue_warnings(self._request("DELETE", f"/tests/{test['id']}"))
 
     def report(self) -> str:
         """Describes the current test: error responses, groups and their lag, open transactions, topics that

@@ -74,6 +74,11 @@ class Group(TypedDict):
     members: list[Member]
 
 
+class AssignedGroup(Group):
+    #: The records that ``poll`` has returned during the wait; absent without ``poll``.
+    polled: list[Any]
+
+
 class PartitionLag(TypedDict):
     """A group's lag in one partition; None if the partition has no leader."""
 

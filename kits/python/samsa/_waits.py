@@ -1,13 +1,18 @@
 """The waits. They time out after ``timeout_ms`` (default: 10 seconds)."""
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from typing import Any
 lazy import asyncio
+lazy from concurrent.futures import ThreadPoolExecutor, wait
 
 from ._control import ControlClient, given
 from ._errors import SamsaError, issue_warnings
 
 __tracebackhide__ = True
+
+# The pause between two polls, which may return immediately.
+POLL_PAUSE_SECONDS = 0.005
+POLL_ADVICE = "If the test polls this consumer itself, pass poll=lambda: consumer.poll(0.1)"
 
 
 class Waits(ControlClient):
@@ -16,9 +21,30 @@ class Waits(ControlClient):
         spec = {"topic": topic, "count": count, "decode": True, **options}
         return list(self._wait("messages", spec)["records"])
 
-    def wait_for_assignment(self, group_id: str, **options: Any) -> dict[str, Any]:
-        """Waits until a group's members fetch from all partitions of their topics, and returns the group."""
-        return dict(self._wait("assignment", {"group_id": group_id, **options}))
+    def wait_for_assignment(
+        self, group_id: str, *, poll: Callable[[], object] | None = None, **options: Any
+    ) -> dict[str, Any]:
+        """Waits until a group's members fetch from all partitions of their topics, and returns the group.
+
+        :param poll: polls the test's own consumer during the wait, such as ``lambda: consumer.poll(0.1)``.
+            The records that it returns are in the result's ``"polled"``.
+        """
+        spec = {"group_id": group_id, **options}
+        if poll is None:
+            try:
+                return dict(self._wait("assignment", spec))
+            except SamsaError as error:
+                if error.code != "WAIT_TIMEOUT":
+                    raise
+                raise SamsaError(f"{error}\n{POLL_ADVICE}", error.code) from None
+        # The wait gets its own thread, because not every consumer is thread-safe.
+        executor = ThreadPoolExecutor(1)
+        waiting = executor.submit(self._request, "POST", "/wait/assignment", body=spec)
+        executor.shutdown(wait=False)
+        polled = records_of(poll())
+        while not wait([waiting], POLL_PAUSE_SECONDS).done:
+            polled += records_of(poll())
+        return {**waiting.result(), "polled": polled}
 
     def wait_for_processed(self, group_id: str, topic: str | None = None, **options: Any) -> None:
         """Waits until a group has committed all records, optionally of one topic only.
@@ -28,9 +54,9 @@ class Waits(ControlClient):
         self._wait("processed", {"group_id": group_id, **given(topic=topic), **options})
 
     def wait_for_idle(self, *group_ids: str, **options: Any) -> None:
-        """Waits until every group with members has processed all records, and no transaction is open.
+        """Waits until the groups have processed all records, and no transaction is open.
 
-        :param group_ids: groups that must be running (default: any one, if the test has written records).
+        :param group_ids: the groups, which must be running (default: all groups with members).
             With ``groups=[]``, no group has to be running.
         """
         self._wait("idle", idle_spec(group_ids, options))
@@ -67,6 +93,15 @@ class Waits(ControlClient):
             raise SamsaError(message, error.code) from None
         issue_warnings(result)
         return result
+
+
+def records_of(polled: object) -> list[Any]:
+    """Returns the records of one poll: none, one, a list, or lists by partition."""
+    if isinstance(polled, Mapping):
+        return [record for records in polled.values() for record in records]
+    if isinstance(polled, list):
+        return [*polled]
+    return [] if polled is None else [polled]
 
 
 def idle_spec(group_ids: Sequence[str], options: Mapping[str, Any]) -> Mapping[str, Any]:

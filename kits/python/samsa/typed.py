@@ -5,7 +5,7 @@ The types are opt-in, because they reject some correct code, such as a record th
 
 # mypy: disable-error-code="override"
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Awaitable, Callable, Iterator, Mapping
 from contextlib import contextmanager
 from typing import TYPE_CHECKING, Any, Unpack
 
@@ -32,6 +32,7 @@ from ._options import (
     WaitOptions,
 )
 from ._results import (
+    AssignedGroup,
     CommittedOffset,
     Group,
     GroupOffsets,
@@ -45,6 +46,7 @@ from ._results import (
 )
 
 __all__ = [
+    "AssignedGroup",
     "AsyncWaits",
     "CommittedOffset",
     "Fault",
@@ -82,7 +84,9 @@ if TYPE_CHECKING:
         @property
         def aio(self) -> AsyncWaits: ...
         def wait_for_messages(self, topic: str, count: int = 1, **options: Unpack[MessagesOptions]) -> list[Record]: ...
-        def wait_for_assignment(self, group_id: str, **options: Unpack[AssignmentOptions]) -> Group: ...
+        def wait_for_assignment(
+            self, group_id: str, *, poll: Callable[[], object] | None = None, **options: Unpack[AssignmentOptions]
+        ) -> AssignedGroup: ...
         def wait_for_processed(
             self, group_id: str, topic: str | None = None, **options: Unpack[ProcessedOptions]
         ) -> None: ...
@@ -106,7 +110,13 @@ if TYPE_CHECKING:
         async def wait_for_messages(
             self, topic: str, count: int = 1, **options: Unpack[MessagesOptions]
         ) -> list[Record]: ...
-        async def wait_for_assignment(self, group_id: str, **options: Unpack[AssignmentOptions]) -> Group: ...
+        async def wait_for_assignment(
+            self,
+            group_id: str,
+            *,
+            poll: Callable[[], Awaitable[object]] | None = None,
+            **options: Unpack[AssignmentOptions],
+        ) -> AssignedGroup: ...
         async def wait_for_processed(
             self, group_id: str, topic: str | None = None, **options: Unpack[ProcessedOptions]
         ) -> None: ...

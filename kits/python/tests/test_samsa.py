@@ -48,7 +48,7 @@ def test_reports_lag_and_waits_for_commits(samsa):
     assert samsa.offsets("billing")["lag"] == 1
     with pytest.raises(SamsaError, match="billing"):
         samsa.wait_for_processed("billing", "orders", timeout_ms=50)
-    samsa.call("PUT", "/groups/billing/offsets", {"offsets": {"orders": 1}})
+    samsa.call("PUT", "/groups/billing/offsets", {"offsets": {"orders": {"0": 1}}})
     samsa.wait_for_processed("billing")
 
 
@@ -218,7 +218,7 @@ def test_each_failure_is_reported_and_leaves_nothing_behind(pytester):
             seen.append(state(samsa))
             samsa.seed({"topics": {"orders": {"records": [{"value": "a"}]}}})
             samsa.advance_clock("1h")
-            samsa.fault("drop", api="Produce", topic="odr" + "ers", probability=0.5)
+            samsa.fault("drop", api="Produce", topic="odr" + "ers").stop()
             assert False
 
         def test_passes(samsa):

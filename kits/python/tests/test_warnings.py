@@ -9,7 +9,9 @@ from samsa import Samsa, SamsaError
 UNFIRED_FAULT = """
 def test_unfired(samsa):
     samsa.fault("drop", api="Produce", topic="odrers")
-    samsa.reset()
+    issue_warnings(samsa.call("POST", "/reset?checkFaults=false"))
+
+from samsa._errors import issue_warnings
 """
 
 NOTICE = """
@@ -74,3 +76,20 @@ def test_skipped_records_fail_a_wait(scope, is_seeded, text):
 def test_a_notice_never_fails(pytester, action):
     pytester.makepyfile(test_notice=NOTICE)
     pytester.runpytest_subprocess("-W", action).assert_outcomes(passed=1, warnings=1)
+
+
+@pytest.mark.parametrize("scope", [lambda _: nullcontext(), Samsa.test_scope], ids=["no scope", "scope"])
+def test_a_fault_that_never_fired_fails_without_hiding_an_error(scope):
+    with pytest.raises(SamsaError, match="odrers.* never fired"), Samsa() as samsa, scope(samsa):
+        samsa.fault("drop", api="Produce", topic="odrers")
+    assert not samsa._is_running()
+    with pytest.raises(KeyError, match="(?s)real cause.*never fired"), Samsa() as samsa, scope(samsa):
+        samsa.fault("drop", api="Produce", topic="odrers")
+        raise KeyError("the real cause")
+
+
+def test_a_reset_without_a_scope_fails_for_a_fault_that_never_fired():
+    with Samsa() as samsa:
+        samsa.fault("drop", api="Produce", topic="odrers")
+        with pytest.raises(SamsaError, match="a reset removed it"):
+            samsa.reset()

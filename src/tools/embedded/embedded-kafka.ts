@@ -1,6 +1,7 @@
 import { OFFSETS_TOPIC } from '../../coordinator/group/offsets-topic.ts'
 import { TRANSACTION_STATE_TOPIC } from '../../coordinator/transaction/transaction-config.ts'
 import type { HttpHandler } from '../../env/net/http.ts'
+import { failTest } from '../../env/process/fail-test.ts'
 import { callWithin } from '../../env/time/call-within.ts'
 import { type Clock, withTimeout } from '../../env/time/clock.ts'
 import type { StallWatch } from '../../env/time/stall-watch.ts'
@@ -56,7 +57,7 @@ import { TestJournal } from './api/test-journal.ts'
 import { TestReporter } from './api/test-reporter.ts'
 import { type InternalTestOptions, RESET_MODES, TestScopes } from './api/test-scopes.ts'
 import { TestTopic } from './api/test-topic.ts'
-import { TestWarnings, type Warnings } from './api/test-warnings.ts'
+import { type TestFindings, TestWarnings, type Warnings } from './api/test-warnings.ts'
 import { IncompleteResultError } from './checks/incomplete-result-error.ts'
 import type { ConsoleLoader, ControlContext } from './control/context.ts'
 import { type ControlServer, openControlServer } from './control/control-server.ts'
@@ -117,6 +118,8 @@ export abstract class EmbeddedKafka implements RunningBrokers {
   readonly users
   readonly acls
   readonly clusterId: string
+  /** Whether `close` runs the checks of a test's end. A developer's broker only logs the faults that never fired. */
+  checksOnClose = false
   abstract readonly isolated: ControlContext['isolated']
   protected readonly content: BrokerContent
   protected readonly waiting: ConditionWaiter
@@ -128,7 +131,9 @@ export abstract class EmbeddedKafka implements RunningBrokers {
   readonly #seeding = new Mutex()
   #onWarm = (): void => {}
   #hasServedCommand = false
-  #isolatedScopeId: number | undefined
+  /** The id of the last fault of the command line. */
+  #lastStartupFaultId = 0
+  #isCopy = false
   #server: ControlServer | undefined
   protected registry: RegistryServer | undefined
   readonly #parts: TestParts
@@ -247,6 +252,7 @@ export abstract class EmbeddedKafka implements RunningBrokers {
       topic: (name) => this.topic(name),
       group: (groupId) => this.#groups.polled.group(groupId),
       partitionCount: (topic) => this.metadata.topicsByName.get(topic)?.partitions.size,
+      endOffset: (topic, partition) => parts.running.log(topic, partition)?.logEndOffset ?? 0,
       topics: () => this.topics(),
       groupIds: () => groupIds(parts.running),
       timeoutNotes: () => removedMembers.describeWithholding(),
@@ -398,8 +404,14 @@ export abstract class EmbeddedKafka implements RunningBrokers {
     return this.waiting.group(groupId, expected)
   }
 
-  waitForAssignment(groupId: string, expected?: AssignmentExpectation): Promise<GroupDescription> {
-    return this.waiting.assignment(groupId, expected)
+  async waitForAssignment(
+    groupId: string,
+    expected?: AssignmentExpectation,
+  ): Promise<GroupDescription> {
+    const group = await this.waiting.assignment(groupId, expected)
+    const assigned = group.members.flatMap(({ assignment }) => assignment.map(({ topic }) => topic))
+    this.content.records.assigned(groupId, expected?.topics ?? assigned)
+    return group
   }
 
   waitForCommit(groupId: string, expected: CommitExpectation): Promise<GroupOffsetView> {
@@ -460,7 +472,7 @@ export abstract class EmbeddedKafka implements RunningBrokers {
       keepTopics: true,
       restartBrokers: true,
     })
-    await this.#resetAndWarn(options)
+    await this.#resetAndWarn(options, true)
   }
 
   async beginTest(options: InternalTestOptions = {}): Promise<TestScope> {
@@ -484,7 +496,7 @@ export abstract class EmbeddedKafka implements RunningBrokers {
       )
       if (this.#closing === undefined) await this.#scopes.end(id)
     }
-    return { end, [Symbol.asyncDispose]: end }
+    return { end, [Symbol.asyncDispose]: () => end().catch(failTest) }
   }
 
   async report(): Promise<string> {
@@ -525,17 +537,20 @@ export abstract class EmbeddedKafka implements RunningBrokers {
     await this.content.undo()
   }
 
-  async #resetAndWarn(options?: ResetOptions): Promise<ResetResult> {
-    const result = await this.#reset(options)
-    this.#warnings.issue(result.warnings)
-    return result
+  /** @param checksFaults whether a fault that never fired is an error instead of a warning */
+  async #resetAndWarn(options: ResetOptions, checksFaults: boolean): Promise<ResetResult> {
+    const { idleFaults, warnings, ...result } = await this.#reset(options)
+    const issued = checksFaults
+      ? this.#warnings.conclude({ idleFaults, warnings })
+      : this.#warnings.issue([...warnings, ...idleFaults])
+    return { ...result, warnings: issued }
   }
 
-  async #reset(options?: ResetOptions): Promise<ResetResult> {
+  async #reset(options?: ResetOptions): Promise<RestoreResult & TestFindings> {
     const { onTestEnd } = this.#parts.instruments
     if (onTestEnd) await onTestEnd()
     const warnings = await this.#warnings.beforeReset()
-    const idle = this.faults.describeIdle()
+    const idleFaults = this.faults.describeIdle(0, 'reset')
     // Drop held requests: they refer to data that is about to be deleted, and their clients may be gone.
     this.faults.release()
     await this.faults.clear()
@@ -544,7 +559,7 @@ export abstract class EmbeddedKafka implements RunningBrokers {
     await this.#resetAccess()
     const result = await this.content.reset(options)
     this.reporter.beginTest({ wasReset: true })
-    return { ...result, warnings: [...warnings, ...idle] }
+    return { ...result, warnings, idleFaults }
   }
 
   /** Must be called after the faults have stopped, so that a disk fault does not fail a restart. */
@@ -570,6 +585,7 @@ export abstract class EmbeddedKafka implements RunningBrokers {
   protected async addFaults(faults: readonly FaultSpec[] = []): Promise<void> {
     if (faults.length > 0) this.#parts.instruments.attach()
     for (const fault of faults) await this.faults.add(fault).ready
+    this.#lastStartupFaultId = this.faults.lastId
   }
 
   /** Starts the clean-up of a directory that `samsa start` may have used. The command does that itself. */
@@ -597,16 +613,19 @@ export abstract class EmbeddedKafka implements RunningBrokers {
       this.content.isUndoEnabled = false
       await this.content.copySeeds(source.content)
       await this.addFaults(faults)
-      this.#isolatedScopeId = (await this.#scopes.begin({ reset: 'none' })).id
+      this.#isCopy = true
+      await this.#scopes.begin({ reset: 'none' })
     } catch (error) {
       await this.close()
       throw error
     }
   }
 
-  /** Checks the test that {@link beginAsCopyOf} has started. @throws TestWarningsError */
-  async checkIsolatedTest(): Promise<Warnings> {
-    return this.#isolatedScopeId === undefined ? [] : this.#scopes.check(this.#isolatedScopeId)
+  /** Runs the checks of a test's end, before the brokers close. @throws TestWarningsError */
+  checkTests(): Promise<Warnings> {
+    // Every isolated broker gets the faults of the command line, and not every test needs them.
+    const areShared = this.#isCopy || this.isolated.hasStarted
+    return this.#scopes.check(areShared ? this.#lastStartupFaultId : 0)
   }
 
   /** Restores the users and ACLs from the options. */
@@ -631,9 +650,12 @@ export abstract class EmbeddedKafka implements RunningBrokers {
     return this.#restarting
   }
 
-  close(): Promise<void> {
-    this.#closing ??= this.#close()
-    return this.#closing
+  async close(): Promise<void> {
+    if (this.#closing !== undefined) return this.#closing
+    const checks = this.checksOnClose ? this.checkTests() : undefined
+    this.#closing = checks ? checks.catch(() => {}).then(() => this.#close()) : this.#close()
+    await this.#closing
+    await checks?.catch(failTest)
   }
 
   [Symbol.asyncDispose](): Promise<void> {
@@ -729,7 +751,8 @@ export abstract class EmbeddedKafka implements RunningBrokers {
       broker: this,
       content: {
         seed: (seed) => this.#seeding.run(() => this.#addSeed(seed)),
-        reset: (options) => this.#resetAndWarn(options),
+        reset: ({ checkFaults = this.#scopes.hasOpenScope, ...options }) =>
+          this.#resetAndWarn(options, checkFaults),
         undo: () => this.content.undo(),
         restore: (snapshot) => this.content.restore(snapshot),
         topicsWithOwnRecords: () => this.content.topicsWithOwnRecords(),
@@ -738,6 +761,7 @@ export abstract class EmbeddedKafka implements RunningBrokers {
       listings: this.#listings,
       checks: instruments.checks,
       tests: this.#scopes,
+      checkTests: () => this.checkTests(),
       processing: this.#processing,
       isolated: this.isolated,
       journal: instruments.journal,

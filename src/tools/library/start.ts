@@ -84,6 +84,7 @@ async function startInProcess<T extends EmbeddedBroker | EmbeddedCluster>(
     const brokers = await start(options)
     if (isNew) protectDirectory(directory, Boolean(tls || users || iamUsers))
     brokers.watchStalls(stalls)
+    brokers.checksOnClose = true
     brokers.isolated.onStart = joinExploration
     return await joinExploration(brokers)
   } catch (error) {

@@ -7,6 +7,7 @@ import {
   type RunningCluster,
   startBroker as start,
   startCluster as startRealCluster,
+  TestWarningsError,
 } from '../../../src/index.ts'
 import { registerCleanup, runCleanups } from './cleanups.ts'
 
@@ -25,7 +26,11 @@ function trackBrokers<T extends RunningBrokers>(brokers: T): T {
   // Disconnect clients first, so that they do not try to reconnect.
   brokers.close = async () => {
     await runCleanups('clients')
-    await close()
+    await close().catch((error) => {
+      if (!(error instanceof TestWarningsError)) throw error
+      // A fragment can show a fault without a client that fires it. The page's test has to expect that.
+      process.emitWarning(error.message)
+    })
   }
   registerCleanup('brokers', () => brokers.close())
   return brokers

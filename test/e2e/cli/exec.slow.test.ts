@@ -328,3 +328,13 @@ t.test(
     t.match(JSON.parse(failed.stdout).notes[1], /The command failed/)
   },
 )
+
+t.test('a fault that never fired fails a command that succeeds', async (t) => {
+  const fault = 'drop:Produce,topic=odrers'
+  const stderr = /Fault 1 .*odrers.* never fired/
+  t.match(await exec(['--', ...sh(`${SAMSA} faults add ${fault}`)]), { code: 1, stderr })
+  t.match(await exec(['--fault', fault, '--', ...node('')]), { code: 1, stderr })
+  t.match(await exec(['--fault', fault, '--', ...node('process.exit(7)')]), { code: 7, stderr })
+  const stopped = sh(`${SAMSA} faults add ${fault}; ${SAMSA} faults clear`)
+  t.match(await exec(['--', ...stopped]), { code: 0 })
+})

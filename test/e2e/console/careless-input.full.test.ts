@@ -139,6 +139,7 @@ t.test(
     await field(page, 'Probability').fill('0.5')
     await click(page, 'Add fault')
     await page.getByRole('row', { name: /probability 0.5/ }).waitFor()
+    t.teardown(() => broker.faults.clear())
     await click(page, 'The broker refuses connections')
     await page
       .locator('header')

@@ -6,7 +6,7 @@
 
 import { readdirSync, readFileSync } from 'node:fs'
 import type { Locator, Request } from 'playwright-core'
-import { expectWarning, type Test, t } from '#tap'
+import { type Test, t } from '#tap'
 import { startBroker, startCluster } from '../../../src/index.ts'
 import { consoleRoutes } from '../../../src/tools/console/server/console-handler.ts'
 import type { ProblemMonitor } from '../../../src/tools/diagnostics/diagnosis/report/monitor.ts'
@@ -31,7 +31,10 @@ t.test('covers each route with which a page can change something', async (t) => 
     .map((name) => readFileSync(`${WEB}/${name}`, 'utf8'))
     .join()
   // A page names a route of the control API in one string, or a broker's action after the broker's path.
-  const text = source.replace(/`\$\{at\}\//g, '`/brokers/{}/').replace(/\$\{[\w.]+\}/g, '{}')
+  const text = source
+    .replace(/`\$\{at\}\//g, '`/brokers/{}/')
+    .replace(/\$\{[\w.]+\}/g, '{}')
+    .replace('/reset?checkFaults=false', '/reset')
   const isUsed = ({ path }: { path: string }): boolean =>
     new RegExp(`['\`]${path.replace(/\{\w+\}/g, '\\{\\}')}['\`]`).test(text)
   const routes = [
@@ -50,7 +53,8 @@ async function start(t: Test, { path, needsCluster, setUp, prepare, open }: Acti
   const clock = path === 'faults/time' ? 'virtual' : 'system'
   const options = { controlPort: 0, seed: SEED, clock } as const
   const broker = needsCluster ? await startCluster({ controlPort: 0 }) : await startBroker(options)
-  t.teardown(() => broker.close())
+  // No client fires the faults that the actions add.
+  t.teardown(() => broker.faults.clear().then(() => broker.close()))
   const page = await newPage(t)
   page.setDefaultTimeout(20_000)
   await setUp?.({ t, page, broker })
@@ -76,7 +80,6 @@ for (const [route, action] of Object.entries(ACTIONS)) {
 
   t.test(route, async (t) => {
     await t.test('reports that it may have happened after a lost response', async (t) => {
-      if (route === 'POST /faults') expectWarning(t, /^Fault 1 \(error api=Produce .* never fired/)
       const { page, send } = await start(t, action)
       await page.route('**/*', async (each) => {
         if (!isAction(each.request())) return each.fallback()

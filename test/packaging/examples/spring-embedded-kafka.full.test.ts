@@ -25,7 +25,8 @@ t.test('@EmbeddedKafka tests run on samsa after npm run kit', async (t) => {
   ] as const) {
     await t.test(name, async (t) => {
       rmSync(join(folder, 'target'), { recursive: true, force: true })
-      const args = ['-q', '-B', 'test', ...profile]
+      // Spring 7 pauses a cached context while a class uses another, so the order of the classes matters.
+      const args = ['-q', '-B', 'test', '-Dsurefire.runOrder=alphabetical', ...profile]
       await tryExample(t, folder, {
         command: 'mvn',
         args,

@@ -120,6 +120,35 @@ t.test('Vitest with global fake timers', (t) =>
   expectRun(t, [tool('vitest'), 'run', '--globals', 'vitest.spec'], /Tests +6 passed \(6\)/),
 )
 
+for (const [runner, header, ...command] of [
+  ['node:test', "import { afterEach, test } from 'node:test'", process.execPath, '--test'],
+  ['Vitest', "import { afterEach, test } from 'vitest'", tool('vitest'), 'run'],
+  ['Jest', '', tool('jest'), '--config={"transform":{},"watchman":false,"testRegex":"spec.cjs"}'],
+] as const) {
+  t.test(`in ${runner}, a fault that never fired hides no error of the test`, async (t) => {
+    const file = header ? 'unfired.spec.mjs' : 'unfired.spec.cjs'
+    const load = header
+      ? "import define from './unfired.cjs'"
+      : "const define = require('./unfired.cjs')"
+    writeFileSync(join(project, file), `${header}\n${load}\ndefine(test, afterEach)`)
+    for (const FORM of ['using', 'using a scope', 'finally', 'afterEach']) {
+      for (const [FAILS, message] of [
+        ['yes', /the real cause/],
+        ['', /topic=odrers\) never fired/],
+      ] as const) {
+        const options = { cwd: project, timeoutMs: TIMEOUT_MS, env: { FORM, FAILS } }
+        const [program, ...args] = command
+        const { code, stdout, stderr } = await runWithoutTap(program, [...args, file], options)
+        t.match(
+          { code, output: stdout + stderr },
+          { code: 1, output: message },
+          `${FORM} ${message}`,
+        )
+      }
+    }
+  })
+}
+
 t.test("Yarn Plug'n'Play", async (t) => {
   const registry = (await runWithoutTap('npm', ['config', 'get', 'registry'])).stdout.trim()
   const env = {

@@ -36,7 +36,7 @@ type Missed = ReadonlyMap<Service, readonly Written[]>
  * 2. A correct test gets no warning and no timeout.
  * 3. After `waitForAssignment`, the group has a position in every partition.
  * 4. A wait rejects, and does not only warn, if a group started after a record of the test, if it skipped the
- *    seed and has handled nothing, or if no group reads some input.
+ *    seed and has handled nothing, or if it names no group and none reads some input.
  * 5. A `SkippedRecordsError` is true, even with shared client ids.
  *
  * Each exception is a limit that docs/reference/testing/waits.md states.
@@ -47,6 +47,8 @@ export class Oracle {
   /** The origin of the seed, while it is the only input that any service can have received. */
   #onlyInput: SeedOrigin | undefined
   #hasUnreadInput = false
+  /** The number of written records when the test's first wait for each service's assignment resolved. */
+  readonly #assignedAfter = new Map<Service, number>()
   readonly #usesTransactions: boolean
   /** The services after assign() that were reconnecting when the topics were last recreated. */
   #disconnected: readonly Service[] = []
@@ -86,6 +88,7 @@ export class Oracle {
       )
     }
     this.#written = []
+    this.#assignedAfter.clear()
     this.#reported = []
     this.#onlyInput = undefined
     this.#hasUnreadInput = false
@@ -150,6 +153,7 @@ export class Oracle {
       this.world.broker.waitForAssignment(groupId, { ...options, topics }),
     )
     this.world.note(`waitForAssignment(${groupId}) resolves`)
+    this.#assignedAfter.getOrInsert(service, this.#written.length)
     if (this.#isAmbiguous(service)) return
     // The members of a group share a client id, and are distinguished only for a time after their join.
     const isLate = [...service.consumers].some(
@@ -176,7 +180,7 @@ export class Oracle {
       ...(named.length > 0 && { groups }),
     }
     this.world.note(`waitForIdle(${groups})`)
-    return this.#check(this.services, named, (timeout) =>
+    return this.#check(named.length > 0 ? named : this.services, named, (timeout) =>
       this.world.broker.waitForIdle({ ...options, ...timeout }),
     )
   }
@@ -210,7 +214,7 @@ export class Oracle {
     )
     if (error && !/^(WaitTimeout|SkippedRecords)Error$/.test(error.name)) throw error
     const missed = new Map(checked.map((each) => [each, this.#missedBy(each)]))
-    const isSettled = this.#hasUnreadInput && (await this.#isSettled())
+    const isSettled = this.#hasUnreadInput && named.length === 0 && (await this.#isSettled())
     const reports = [...world.warnings.splice(0), ...(error ? [error.message] : [])]
     this.#reported.push(...reports)
     world.note(`the wait ends: ${reports}`)
@@ -221,7 +225,9 @@ export class Oracle {
         ...(named.includes(service) ? service.commonTopics : []),
         ...this.#visibleTopics(service, members, startMs),
       ]
-      const unhandled = missed.get(service)!.filter(({ topic }) => covered.includes(topic))
+      const unhandled = missed
+        .get(service)!
+        .filter((each) => covered.includes(each.topic) && !this.#isHistory(service, each))
       if (covered.length > 0) this.#requireNoSkip(service, unhandled, checked, reports)
       await this.#requireReported(service, unhandled)
     }
@@ -234,6 +240,16 @@ export class Oracle {
     }
     const isIdle = !reports.some((text) => text.includes('may not have processed'))
     return error === undefined && isIdle && !this.#hasUnreadInput
+  }
+
+  /** Whether a service may skip a record, because the test has awaited its assignment and then written another. */
+  #isHistory(service: Service, record: Written): boolean {
+    const count = this.#assignedAfter.get(service) ?? 0
+    return (
+      service.behaviour.offsetReset === 'latest' &&
+      this.#written.indexOf(record) < count &&
+      this.#written.slice(count).some(({ topic }) => service.topics.includes(topic))
+    )
   }
 
   /** Whether the broker knows the subscriptions of all groups. */

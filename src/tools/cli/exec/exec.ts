@@ -62,7 +62,7 @@ async function runWithBroker(args: ExecArguments, onStarted: () => void): Promis
   }
 }
 
-/** @throws SpawnError, or TestWarningsError with `--fail-on-warnings` */
+/** @throws SpawnError, or TestWarningsError if the command succeeds and a check fails */
 async function runTest(
   args: ExecArguments,
   started: StartResult,
@@ -74,7 +74,7 @@ async function runTest(
   for (const other of others) printError(describeOtherBroker(other))
   const exposure = args.broker.container && describeExposure(findExposure(args.broker, started))
   if (exposure) printWarning(exposure)
-  const scope = await brokers.beginTest({ reset: 'none' })
+  await brokers.beginTest({ reset: 'none' })
   // The URL contains a token, which does not belong in the log of a CI job.
   if (isStderrTerminal() && started.consoleUrl !== undefined) {
     printStderr(
@@ -110,6 +110,6 @@ async function runTest(
       brokers.acls.needed(args.neededAcls.query),
       status === 0 && !wasInterrupted,
     )
-  if (status === 0 && args.broker.failOnWarnings) await scope.end()
+  if (status === 0 && !wasInterrupted) await brokers.checkTests()
   return status
 }

@@ -40,6 +40,9 @@ import type { TestTopic } from './test-topic.ts'
 /** Poll interval, for changes that no request causes, such as an expired session. */
 export const POLL_MS = 20
 
+const NOT_FETCHING =
+  'A consumer does not fetch while it is paused, and some fetch only while their poll() is called'
+
 /** The result of checking a condition once. */
 export interface CheckResult<T> {
   /** Undefined while the condition does not hold. */
@@ -91,6 +94,8 @@ export interface ConditionWaiterOptions {
   readonly checks: Pick<UsageChecks, 'options'>
   /** Returns a topic's partition count; undefined if the topic does not exist. */
   readonly partitionCount: (topic: string) => number | undefined
+  /** Returns a partition's log end offset. */
+  readonly endOffset: (topic: string, partition: number) => number
   /** Returns additional lines for the message of a timeout. */
   readonly timeoutNotes: () => readonly string[]
   /** Called when a wait's condition holds. */
@@ -191,7 +196,7 @@ export class ConditionWaiter {
       const missing = (topics ?? subscriptionsOf(group)).find((topic) => this.missing(topic))
       if (missing !== undefined) return `; topic ${missing} does not exist`
       const idle = this.#isAssigned(group, expected) ? this.#idle(group, expected) : []
-      return idle.length === 0 ? '' : `, not yet fetching from ${idle.join(', ')}`
+      return idle.length === 0 ? '' : `, not yet fetching from ${idle.join(', ')}. ${NOT_FETCHING}`
     })
   }
 
@@ -204,15 +209,26 @@ export class ConditionWaiter {
     const group = this.#options.group(groupId)
     return this.until(`a commit${least} for ${where} by group ${groupId}`, expected, async () => {
       const offsets = await group.pollOffsets()
-      const found = offsets.find(
+      const matches = offsets.filter(
         (each) =>
           each.topic === topic &&
           (partition === undefined || each.partition === partition) &&
           (offset === undefined || this.#hasReached(each, offset)),
       )
-      // The result includes the lag, which only a leader can report.
-      if (found !== undefined) this.#options.topic(topic).requireLeaders(found.partition)
-      const committed = listLast(offsets, formatOffset) || 'nothing committed'
+      const excess: string[] = []
+      let found: GroupOffsetView | undefined
+      for (const each of matches) {
+        // Only a leader can report the lag and the end offset.
+        this.#options.topic(topic).requireLeaders(each.partition)
+        const endOffset = this.#options.endOffset(topic, each.partition)
+        if (each.offset <= endOffset) {
+          found = each
+          break
+        }
+        excess.push(formatExcessCommit(each, endOffset))
+      }
+      const committed =
+        listLast(excess, String) || listLast(offsets, formatOffset) || 'nothing committed'
       return { found, saw: offsets, summary: this.missing(topic, partition) ?? committed }
     })
   }
@@ -467,6 +483,12 @@ function formatRecord({ topic, partition, offset, key, value }: RecordView): str
 function formatDelivery(record: ShareRecordView): string {
   return `${formatRecord(record)} ${record.state}, delivered ${counted(record.deliveryCount, 'time')}`
 }
+
+export const formatExcessCommit = (
+  { topic, partition, offset }: GroupReport['offsets'][number],
+  endOffset: number,
+): string =>
+  `committed offset ${offset} in ${topic}-${partition}, beyond the end offset ${endOffset}`
 
 export function formatOffset({
   topic,

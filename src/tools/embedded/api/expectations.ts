@@ -16,7 +16,7 @@ export interface ProcessedOptions extends WaitOptions {
 
 /** Options of `waitForIdle`. */
 export interface IdleOptions extends ProcessedOptions {
-  /** Ids of groups that must have members, or commit without joining (default: any one group, if the test has written records). */
+  /** Ids of the groups to wait for. Each must have members, or commit without joining (default: all groups with members, and at least one if the test has written records). */
   readonly groups?: readonly string[]
   /** Time in ms for which the application must stay idle, for work after a commit (default: 50, maximum: 30000). */
   readonly settleMs?: number

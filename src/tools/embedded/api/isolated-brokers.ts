@@ -35,7 +35,7 @@ export function isolatedOptions<T extends BrokerOptions>(
 
 export interface IsolatedBroker extends RunningBrokers {
   /** @throws TestWarningsError */
-  checkIsolatedTest(): Promise<Warnings>
+  checkTests(): Promise<Warnings>
 }
 
 /** The brokers that one broker's control API has started, usually one for each test. They stop with it. */
@@ -52,6 +52,10 @@ export class IsolatedBrokers<T extends IsolatedBroker = IsolatedBroker> {
 
   constructor(startCopy: () => Promise<T>) {
     this.startCopy = startCopy
+  }
+
+  get hasStarted(): boolean {
+    return this.#lastId > 0
   }
 
   /**
@@ -78,7 +82,7 @@ export class IsolatedBrokers<T extends IsolatedBroker = IsolatedBroker> {
   async stop(id: number): Promise<Warnings | undefined> {
     const broker = this.running.get(id)
     this.running.delete(id)
-    return broker?.checkIsolatedTest().finally(() => broker.close())
+    return broker?.checkTests().finally(() => broker.close())
   }
 
   async close(): Promise<void> {

@@ -127,7 +127,7 @@ export class ProcessingWaits {
       const all = [{ group, report }]
       if (behind !== undefined) return pending(this.#withSharedId(behind, all, isLast), offsets)
       const doubts = findDoubts(this.options, all, absences, topic)
-      return this.#finish(all, doubts, { ...options, ends, isLast, topic })
+      return this.#finish(all, doubts, { ...options, groups: [groupId], ends, isLast, topic })
     })
     return this.#issue(found)
   }
@@ -135,6 +135,7 @@ export class ProcessingWaits {
   /** @throws TestWarningsError */
   #issue(found: Findings): readonly WaitFinding[] {
     const { warnings } = this.options
+    warnings.hasWaited = true
     this.options.skipped.notePassed(found.ends)
     if (found.notices.length > 0) this.options.removedMembers.forgetLost()
     warnings.notify(found.notices)
@@ -199,8 +200,10 @@ export class ProcessingWaits {
   async #checkIdle(probe: Probe): Promise<CheckResult<Findings>> {
     const { removedMembers, running, waiter } = this.options
     const { groups = [], ends } = probe
-    const absences = removedMembers.absences()
-    const active = await this.#activeGroups(groups)
+    const isCovered = (id: string): boolean => groups.length === 0 || groups.includes(id)
+    const absences = removedMembers.absences().filter(({ groupId }) => isCovered(groupId))
+    const everyGroup = await this.#activeGroups(groups)
+    const active = everyGroup.filter(({ group }) => isCovered(group.groupId))
     const isEmpty = (id: string): boolean => !active.some(({ group }) => group.groupId === id)
     // Other members can process the records of an overdue one.
     const awaited = absences.filter(
@@ -223,9 +226,25 @@ export class ProcessingWaits {
     if (reasons.length > 0) {
       return pending(this.#withSharedId(listLast(reasons, String), active, probe.isLast), reasons)
     }
-    const unconsumed = await this.#whyUnconsumed(active, probe)
+    const unconsumed = await this.#whyUnconsumed(everyGroup, probe)
     if (unconsumed) return pending(unconsumed, [unconsumed])
-    return this.#finish(active, findDoubts(this.options, active, absences), probe)
+    const doubts = findDoubts(this.options, active, absences)
+    return this.#finish(active, [...doubts, ...this.#busyUpstream(active, everyGroup)], probe)
+  }
+
+  /** If the named groups read none of the test's input, their own input has yet to come from another group. */
+  #busyUpstream(named: readonly Progress[], everyGroup: readonly Progress[]): readonly Doubt[] {
+    const { records } = this.options
+    const inputs = new Set(
+      records.ofTest().flatMap((end) => (records.isInput(end) ? end.topic : [])),
+    )
+    const readsInput = (each: Progress): boolean => !consumedTopics([each]).isDisjointFrom(inputs)
+    if (named.some(readsInput)) return []
+    return everyGroup.filter(readsInput).flatMap((each) => {
+      const reason = whyBusy(this.options, each)
+      const text = `The named groups read none of this test's input, and ${reason}`
+      return reason === undefined ? [] : { text, canEnd: true, level: 'notices' }
+    })
   }
 
   /** At the timeout, names a shared client id first, because the lag that it causes is misleading. */
@@ -304,23 +323,25 @@ export class ProcessingWaits {
     return this.#checkUnread(found, probe)
   }
 
-  /** @throws SkippedRecordsError */
-  async #checkUnread(found: Findings, { topic, isLast }: Probe): Promise<CheckResult<Findings>> {
-    const { checks, records, warnings } = this.options
-    // Without a scope, the input of a topic that the wait does not name can be that of an earlier test.
-    const mayBeEarlier =
-      checks.testStart === undefined && records.ofTest().some((each) => each.topic === topic)
-    const unread = await warnings.unreadInput(isLast || mayBeEarlier)
-    if (mayBeEarlier) found.warnings.push(...unread)
-    else if (unread.length > 0 && isLast) throw new SkippedRecordsError(unread.join('\n'))
+  /**
+   * A wait that names a topic covers no other. One that names groups only needs some input to be read.
+   * @throws SkippedRecordsError
+   */
+  async #checkUnread(found: Findings, probe: Probe): Promise<CheckResult<Findings>> {
+    const { topic, groups, isLast } = probe
+    const unread =
+      topic === undefined
+        ? await this.options.warnings.unreadInput(isLast, groups !== undefined)
+        : []
+    if (unread.length === 0) return { found, saw: undefined, summary: '' }
+    if (isLast) throw new SkippedRecordsError(unread.join('\n'))
     // A consumer may still be starting.
-    else if (unread.length > 0) return pending(unread[0]!)
-    return { found, saw: undefined, summary: '' }
+    return pending(unread[0]!)
   }
 
   async #skipsOf({ group, report }: Progress, ends: PartitionEnds): Promise<Skips> {
     const { skipped } = this.options
-    const ranges = await skipped.of(group, report, ends.values())
+    const ranges = await skipped.of(group, report, [...ends.values()])
     for (const { topic } of ranges) this.options.warnings.noteSkipped(topic)
     // This considers all of the group's topics, even if the wait is for one.
     const hasProcessed = async (includesSeeds: boolean): Promise<boolean> => {

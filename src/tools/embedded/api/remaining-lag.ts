@@ -1,7 +1,7 @@
 import { partitionName } from '../../../protocol/topic-partition.ts'
 import type { DeliveryWatch } from '../../diagnostics/watch/delivery-watch.ts'
 import { listLast, MAX_LISTED } from '../checks/summaries.ts'
-import { formatOffset, subscriptionsOf } from './condition-waiter.ts'
+import { formatExcessCommit, formatOffset, subscriptionsOf } from './condition-waiter.ts'
 import type { PartitionEnd, TestRecords } from './test-records.ts'
 import type { Progress } from './test-warnings.ts'
 
@@ -29,7 +29,8 @@ export function describeLag(
 ): string | undefined {
   const { group, report } = progress
   const { offsets, uncommitted, lag } = report
-  if (lag === 0) return undefined
+  const excess = describeExcessCommits(evidence, progress)
+  if (excess !== undefined || lag === 0) return excess
   const total = lag === null ? 'a partition without a leader' : `a lag of ${lag}`
   if (offsets.length === 0) return `${total}: nothing committed`
   const topics = topic === undefined ? consumedTopics([progress]) : new Set([topic])
@@ -59,6 +60,26 @@ export function describeLag(
     ...unassigned.map((end) => `${partitionName(end)} ${reason}`),
   ]
   return `${total}: ${listLast(entries, String)}`
+}
+
+/** Describes the committed offsets beyond the end of their partitions. They show a lag of 0, but prove nothing. */
+function describeExcessCommits(
+  { records, deliveryWatch }: Evidence,
+  { group, report }: Progress,
+): string | undefined {
+  const caughtUp = report.offsets.filter(({ lag }) => lag === 0)
+  if (report.lag === null || caughtUp.length === 0) return undefined
+  const ends = new Map([...records.ends().values()].map((end) => [partitionName(end), end]))
+  const excess = caughtUp.flatMap((commit) => {
+    const end = ends.get(partitionName(commit))
+    if (end === undefined || commit.offset <= end.logEndOffset) return []
+    // A consumer replaces its position from before a reset only when it receives a record.
+    const isIdle =
+      end.logEndOffset === end.logStartOffset &&
+      deliveryWatch.isRepositioning(group.groupId, end, commit.offset)
+    return isIdle ? [] : formatExcessCommit(commit, end.logEndOffset)
+  })
+  return excess.length === 0 ? undefined : listLast(excess, String)
 }
 
 /** Reports open connections that may be a lagging group's, but started at different offsets of one partition. */

@@ -74,7 +74,7 @@ export interface TestScope {
    * @throws Error if the reset of an overlapping scope has deleted this test's data
    */
   end(): Promise<void>
-  /** Calls {@link end} at the end of an `await using` block. */
+  /** Calls {@link end} at the end of an `await using` block, and reports its error as {@link RunningBrokers.close} does. */
   [Symbol.asyncDispose](): Promise<void>
 }
 
@@ -173,7 +173,7 @@ export interface RunningBrokers {
   ): Promise<readonly RecordView[]>
   /** Resolves when the group exists and has the expected member count and state. */
   waitForGroup(groupId: string, expected?: GroupExpectation): Promise<GroupDescription>
-  /** Resolves when all partitions are assigned and the members are fetching from them. */
+  /** Resolves when all partitions are assigned and the members are fetching from them. The group may skip earlier records. */
   waitForAssignment(groupId: string, expected?: AssignmentExpectation): Promise<GroupDescription>
   /** Resolves with the committed offset when the group has committed the expected one. */
   waitForCommit(groupId: string, expected: CommitExpectation): Promise<GroupOffsetView>
@@ -181,13 +181,13 @@ export interface RunningBrokers {
    * Resolves when the group has committed all available records, so its lag is 0. The group and the topic
    * must exist.
    * @param topic default: all topics that the group consumes
-   * @throws SkippedRecordsError if the group skipped records of the test or all seeded ones, or if no group reads the test's input
+   * @throws SkippedRecordsError if the group skipped records of the test or all seeded ones, or, without `topic`, if no group reads any of the test's input
    */
   waitForProcessed(groupId: string, topic?: string, options?: ProcessedOptions): Promise<void>
   waitForProcessed(groupId: string, options: ProcessedOptions): Promise<void>
   /**
-   * Resolves when every group with members has processed all records and no transaction is open, at the same
-   * moment. It cannot see work after a commit, or consumers without a group.
+   * Resolves when the named groups (default: every group with members) have processed all records and no
+   * transaction is open, at the same moment. It cannot see work after a commit, or consumers without a group.
    * @throws SkippedRecordsError like {@link waitForProcessed}
    */
   waitForIdle(options?: IdleOptions): Promise<void>
@@ -227,11 +227,12 @@ export interface RunningBrokers {
    * groups are recreated and transactions are aborted. Faults are stopped, connections that they were holding
    * are closed, the journal is cleared, and a virtual clock returns to the time of the last seed or the start.
    * In a cluster, the network is healed and paused brokers resume. Stopped brokers stay stopped by default.
+   * @throws TestWarningsError after the reset, if it has removed a fault that never fired
    */
   reset(options?: ResetOptions): Promise<void>
   /**
    * Resets the broker and starts a test scope, as the kits do for each test. Scopes can be nested.
-   * @throws Error if the reset would delete the data of a concurrent test
+   * @throws Error if the reset would delete the data of a concurrent test, or has removed a fault that never fired
    */
   beginTest(options?: TestOptions): Promise<TestScope>
   /**
@@ -250,7 +251,11 @@ export interface RunningBrokers {
   snapshot(): Promise<BrokerSnapshot>
   /** Like {@link reset}, but restores a snapshot and keeps the faults and the journal. */
   restore(snapshot: BrokerSnapshot): Promise<void>
-  /** Completes the requests in flight, then releases all resources. */
+  /**
+   * Completes the requests in flight, then releases all resources. Later calls have no effect.
+   * @throws TestWarningsError afterwards, if a fault never fired. In a test of node:test, Vitest or Jest, it resolves
+   * and passes that error to the runner instead, so that the test's own error stays visible.
+   */
   close(): Promise<void>
   /** Calls {@link close} at the end of an `await using` block. */
   [Symbol.asyncDispose](): Promise<void>

@@ -33,6 +33,15 @@ export const SKIP_KINDS = [
 ] as const
 export type SkipKind = (typeof SKIP_KINDS)[number]
 
+/** The kinds that the start at the latest offset causes. */
+const LATE_STARTS: readonly SkipKind[] = [
+  'uncommitted',
+  'committed',
+  'abandoned',
+  'unproven',
+  'seeded',
+]
+
 /** Consecutive records of the current test that lie before a group's position. */
 export interface SkippedRange extends Offsets, WatchedPartition {
   readonly kind: SkipKind
@@ -58,18 +67,26 @@ export class SkippedRecords {
   async of(
     group: GroupDescription,
     { offsets, uncommitted }: GroupReport,
-    ends: Iterable<PartitionEnd>,
+    ends: readonly PartitionEnd[],
   ): Promise<readonly SkippedRange[]> {
     const positions = new PartitionMap<number | 'end'>()
     for (const { topic, partition, offset } of offsets) positions.set(topic, partition, offset)
     for (const { topic, partition, lag } of uncommitted) {
       if (lag === 0) positions.set(topic, partition, 'end')
     }
+    const assignedAt = (end: PartitionEnd) => this.records.endAtAssignment(group.groupId, end)
+    // As with a seed, a group that has skipped all of its input has processed nothing.
+    const hasLaterInput = ends.some((end) => end.logEndOffset > (assignedAt(end) ?? Infinity))
     const skipped: SkippedRange[] = []
     for (const end of ends) {
       const position = positions.get(end.topic, end.partition)
       if (position === undefined) continue
-      for (const range of this.#ranges(group, end, position)) {
+      const historyEnd = (hasLaterInput && assignedAt(end)) || 0
+      for (const whole of this.#ranges(group, end, position)) {
+        const from = LATE_STARTS.includes(whole.kind)
+          ? Math.max(whole.from, historyEnd)
+          : whole.from
+        const range = { ...whole, from }
         if (await this.#hasRecords(range, end)) skipped.push(range)
       }
     }

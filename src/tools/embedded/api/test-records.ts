@@ -36,6 +36,8 @@ export class TestRecords {
   readonly #history = new Map<string, OffsetRange>()
   /** The groups whose offsets any seed has set. */
   readonly #positionedGroups = new Set<string>()
+  /** The offsets when the test's first wait for an assignment resolved, by group and topic. */
+  readonly #assignedAt = new Map<string, Map<string, PartitionEnds>>()
   private readonly running: () => LocalBrokers
   private readonly topics: () => readonly string[]
 
@@ -66,6 +68,7 @@ export class TestRecords {
     this.idleAt = undefined
     this.inputTopics.clear()
     this.seededGroups.clear()
+    this.#assignedAt.clear()
     this.#seeded = new Map()
   }
 
@@ -79,6 +82,7 @@ export class TestRecords {
     this.idleAt = undefined
     this.inputTopics.clear()
     this.#loaded = this.ends()
+    this.#assignedAt.clear()
     this.#history.clear()
     for (const [key, end] of this.#loaded)
       this.#history.set(key, { from: end.logStartOffset, endOffset: end.logEndOffset })
@@ -110,6 +114,19 @@ export class TestRecords {
   /** Returns the records of earlier seeds in a partition, unless a seed has told the group where to start. */
   historyFor(groupId: string, partition: WatchedPartition): OffsetRange | undefined {
     return this.isPositioned(groupId) ? undefined : this.#history.get(keyOf(partition))
+  }
+
+  /** Notes that a wait for a group's assignment has resolved. A later one excuses no records that a restart has lost. */
+  assigned(groupId: string, topics: readonly string[]): void {
+    const ends = this.ends()
+    const byTopic = this.#assignedAt.getOrInsert(groupId, new Map())
+    for (const topic of topics) byTopic.getOrInsert(topic, ends)
+  }
+
+  /** Returns a partition's end offset when the wait for a group's assignment resolved; undefined without such a wait. */
+  endAtAssignment(groupId: string, partition: WatchedPartition): number | undefined {
+    const ends = this.#assignedAt.get(groupId)?.get(partition.topic)
+    return ends && (ends.get(keyOf(partition))?.logEndOffset ?? 0)
   }
 
   /** Returns the records that the current test has seeded in a partition. */

@@ -1,6 +1,5 @@
 import { listed } from '../../../util/format.ts'
 import type { LocalBrokers } from '../../diagnostics/local-broker.ts'
-import { TestWarningsError } from '../checks/errors.ts'
 import type { Baseline } from '../contents/baseline.ts'
 import type { AdvertisedAddress } from '../nodes/advertised-address.ts'
 import type { BrokerNode } from '../nodes/broker-node.ts'
@@ -10,7 +9,7 @@ import { captureQuotas, type Quotas, restoreQuotas } from './restore-quotas.ts'
 import type { ResetOptions, TestOptions } from './running-broker.ts'
 import type { PartitionEnds } from './test-records.ts'
 import type { TestReporter } from './test-reporter.ts'
-import type { TestWarnings, Warnings } from './test-warnings.ts'
+import type { TestFindings, TestWarnings, Warnings } from './test-warnings.ts'
 
 export const RESET_MODES = ['all', 'keep-topics', 'none'] as const
 
@@ -40,8 +39,7 @@ export interface TestScopesOptions {
   readonly content: BrokerContent
   readonly reporter: TestReporter
   readonly warnings: TestWarnings
-  /** Returns warnings that have not been issued. */
-  readonly reset: (options: ResetOptions) => Promise<{ readonly warnings: Warnings }>
+  readonly reset: (options: ResetOptions) => Promise<TestFindings>
   readonly nodes: readonly BrokerNode[]
   readonly running: () => LocalBrokers
   /** Heals the network, and ensures that the given nodes are running. */
@@ -70,12 +68,11 @@ interface Scope {
   readonly quotas: Quotas | undefined
 }
 
-interface ResetOutcome {
+interface ResetOutcome extends TestFindings {
   readonly deleted: Scope['deleted']
-  readonly warnings: Warnings
 }
 
-const NO_RESET: ResetOutcome = { deleted: new Map(), warnings: [] }
+const NO_RESET: ResetOutcome = { deleted: new Map(), warnings: [], idleFaults: [] }
 
 /** Confines seeds, faults and changes to the clock to the test that made them. Scopes can be nested. */
 export class TestScopes {
@@ -88,6 +85,10 @@ export class TestScopes {
     this.options = options
   }
 
+  get hasOpenScope(): boolean {
+    return this.#scopes.size > 0
+  }
+
   /**
    * Resets the broker and starts a test.
    * @throws OverlappingTestsError, TestWarningsError
@@ -98,8 +99,8 @@ export class TestScopes {
     const { reset: mode = 'all', name, failOnWarnings, deadline, lastTest = false } = test
     const { instruments, content, reporter, nodes, running } = this.options
     const reset = mode === 'none' ? undefined : { keepTopics: mode === 'keep-topics' }
-    const { deleted, warnings } = reset === undefined ? NO_RESET : await this.#reset(reset, name)
-    this.options.warnings.issue(warnings, failOnWarnings)
+    const { deleted, ...found } = reset === undefined ? NO_RESET : await this.#reset(reset, name)
+    const warnings = this.options.warnings.conclude(found, failOnWarnings)
     this.options.warnings.failsTest = failOnWarnings
     if (reset === undefined) {
       await content.deleteDiscardedTopics()
@@ -163,8 +164,8 @@ export class TestScopes {
       const isDone = [...this.#scopes.values()].some(
         (each) => areConcurrent(each.name, name) && each.reset?.keepTopics === reset.keepTopics,
       )
-      const { warnings } = isDone ? NO_RESET : await this.options.reset(reset)
-      return { deleted, warnings }
+      const { warnings, idleFaults } = isDone ? NO_RESET : await this.options.reset(reset)
+      return { deleted, warnings, idleFaults }
     } finally {
       this.#isResetting = false
     }
@@ -193,19 +194,18 @@ export class TestScopes {
   }
 
   /**
-   * Runs the checks of {@link end} without reverting anything, for a broker that is about to close.
+   * Runs the checks of {@link end} without reverting anything, for a broker that is about to close. It needs no scope.
+   * @param lastExemptFaultId the id of the last fault that need not fire
    * @throws TestWarningsError
    */
-  async check(id: number): Promise<Warnings> {
-    const scope = this.#scopes.get(id)
-    if (scope === undefined) return []
+  async check(lastExemptFaultId: number): Promise<Warnings> {
     const { instruments, warnings } = this.options
-    const found = await warnings.beforeEnd(scope.name, true)
-    const idle = instruments.faults.describeIdle(scope.lastFaultId)
+    const hasInput = this.hasOpenScope || warnings.hasWaited
+    const found = hasInput ? await warnings.beforeEnd(undefined, true) : []
+    const idleFaults = instruments.faults.describeIdle(lastExemptFaultId)
     // The error reports them, so closing must not log them again.
     instruments.faults.forgetUnfired()
-    if (idle.length > 0) throw new TestWarningsError([...idle, ...found])
-    return warnings.issue(found, scope.failOnWarnings)
+    return warnings.conclude({ idleFaults, warnings: found })
   }
 
   /**
@@ -229,7 +229,8 @@ export class TestScopes {
     const found =
       findConcurrent().length === 0 ? await warnings.beforeEnd(scope.name, scope.lastTest) : []
     const concurrent = findConcurrent()
-    const idle = concurrent.length === 0 ? instruments.faults.describeIdle(scope.lastFaultId) : []
+    const idleFaults =
+      concurrent.length === 0 ? instruments.faults.describeIdle(scope.lastFaultId) : []
     const remaining = [...this.#scopes.values()].at(-1)
     instruments.checks.testStart = remaining?.lastRequest
     warnings.failsTest = remaining?.failOnWarnings
@@ -242,8 +243,8 @@ export class TestScopes {
     await recover(scope.runningNodes, scope.lastTest)
     if (scope.quotas !== undefined) await restoreQuotas(running(), scope.quotas)
     const culprit = concurrent.find(({ deleted }) => deleted.has(id))
-    if (culprit === undefined && idle.length > 0) throw new TestWarningsError([...idle, ...found])
-    if (culprit === undefined) return warnings.issue(found, scope.failOnWarnings)
+    if (culprit === undefined)
+      return warnings.conclude({ idleFaults, warnings: found }, scope.failOnWarnings)
     throw new OverlappingTestsError(
       `the reset before ${culprit.name ?? 'another test'} deleted ${culprit.deleted.get(id)} while ${scope.name ?? 'this test'} was running`,
     )

@@ -28,6 +28,13 @@ const INSPECTION_ERRORS = [KafkaError, DecodeError, NotRunningError, BrokerFaile
 
 export type Warnings = readonly string[]
 
+/** The findings of a reset or of the end of a test, before they are issued. */
+export interface TestFindings {
+  /** A description of each fault that had to fire, and did not. */
+  readonly idleFaults: Warnings
+  readonly warnings: Warnings
+}
+
 /** A report of a completed wait. */
 export interface WaitFinding {
   /**
@@ -88,6 +95,8 @@ export class TestWarnings {
   readonly #skipped = new Set<string>()
   /** Whether the end of a test has checked the records, so that the next reset must not. */
   #isChecked = false
+  /** Whether a wait for processing has resolved, which shows that a group is meant to read the input. */
+  hasWaited = false
   #scope: WarningScope = { test: 0 }
   private readonly options: TestWarningsOptions
 
@@ -137,6 +146,12 @@ export class TestWarnings {
     return warnings
   }
 
+  /** Like {@link issue}, but a fault that never fired always fails the test. @throws TestWarningsError */
+  conclude({ idleFaults, warnings }: TestFindings, failsTest = this.failsTest): Warnings {
+    if (idleFaults.length > 0) throw new TestWarningsError([...idleFaults, ...warnings])
+    return this.issue(warnings, failsTest)
+  }
+
   /** Logs notices. A correct test can cause them, so they never fail it. */
   notify(notices: Warnings): void {
     for (const each of notices) this.options.instruments.checks.advise(each, this.#scope)
@@ -156,9 +171,10 @@ export class TestWarnings {
   /**
    * Describes the input that no group reads.
    * @param isReported whether the wait reports the result
+   * @param isAnyEnough whether other input may stay unread if some records of the test are read
    */
-  async unreadInput(isReported: boolean): Promise<Warnings> {
-    const unread = await this.#ifAvailable(() => this.#unreadTopics())
+  async unreadInput(isReported: boolean, isAnyEnough: boolean): Promise<Warnings> {
+    const unread = await this.#ifAvailable(() => this.#unreadTopics(isAnyEnough))
     // Without a scope, the records can be those of an earlier test, which every later wait would report.
     const hasScope = this.options.instruments.checks.testStart !== undefined
     const topics = unread.filter((topic) => hasScope || !this.#noticed.has(topic))
@@ -173,6 +189,7 @@ export class TestWarnings {
     if (this.#isChecked) return []
     const unread = await this.#unnoticedInput()
     const work = isLastTest ? [] : await this.#checkWork(`${name ?? 'The test'} ended`)
+    this.#isChecked = true
     return this.#retain([...unread, ...work])
   }
 
@@ -223,7 +240,7 @@ export class TestWarnings {
     return (await this.#groups()).some(({ group }) => group.members.length > 0)
   }
 
-  async #unreadTopics(): Promise<readonly string[]> {
+  async #unreadTopics(isAnyEnough = false): Promise<readonly string[]> {
     const { records, instruments } = this.options
     const all = records.ofTest()
     const read = new Set(topicsOf(all.filter((end) => this.#hasReader(end))))
@@ -239,6 +256,7 @@ export class TestWarnings {
     for (const topic of groups.flatMap(topicsReadBy)) read.add(topic)
     // Beside records that are read, seeded ones are usually reference data.
     const isAnyRead = all.some(({ topic }) => read.has(topic))
+    if (isAnyRead && isAnyEnough) return []
     return inputs.filter(
       (topic) => !read.has(topic) && (records.inputTopics.has(topic) || !isAnyRead),
     )

@@ -10,14 +10,14 @@ export class WaitTimeoutError extends Error {
   }
 }
 
-/** Thrown by a wait when a group has skipped records of the current test, or no group reads them. The message names them. */
+/** Thrown by a wait when a group has skipped records of the current test, or no group reads its input. The message names them. */
 export class SkippedRecordsError extends Error {
   override name = 'SkippedRecordsError'
 }
 
 /**
- * Thrown by the end of a test whose fault never fired. With `failOnWarnings`, a wait, a reset or the end of a test also
- * throws it for warnings. The call has completed.
+ * Thrown for a fault that never fired, by `close`, a reset or the end of a test. With `failOnWarnings`, these and the
+ * waits also throw it for warnings. The call has completed.
  */
 export class TestWarningsError extends Error {
   override name = 'TestWarningsError'

@@ -1,3 +1,4 @@
+import { distance } from 'fastest-levenshtein'
 import { nearestName } from '../../../metadata/config/nearest-name.ts'
 import { isHttpSelector } from '../../diagnostics/http-selector.ts'
 import type { JournalEntry } from '../../diagnostics/journal-entry.ts'
@@ -31,8 +32,19 @@ export function listLast<T>(all: readonly T[], format: (one: T) => string): stri
 /** Names are short, so that swapping two letters changes a large part. */
 const MAX_TYPOS_PER_CHARACTER = 0.4
 
+/** Whether two names are also similar without the segments that they share, such as the prefix `shop.`. */
+function haveSimilarSegments(one: string, other: string): boolean {
+  const [a, b] = [one, other].map((name) => new Set(name.split(/[._-]/)))
+  const [restOfA, restOfB] = [a!.difference(b!), b!.difference(a!)].map((each) =>
+    [...each].join(''),
+  )
+  const length = Math.max(restOfA!.length, restOfB!.length)
+  return distance(restOfA!, restOfB!) <= Math.ceil(length * MAX_TYPOS_PER_CHARACTER)
+}
+
 /** Returns the end of a sentence that suggests the most similar name, or nothing. */
 export function nearestOf(name: string, names: Iterable<string>): string {
-  const nearest = nearestName(name, [...names], MAX_TYPOS_PER_CHARACTER)
+  const similar = [...names].filter((each) => haveSimilarSegments(name, each))
+  const nearest = nearestName(name, similar, MAX_TYPOS_PER_CHARACTER)
   return nearest === undefined ? '' : ` (did you mean ${nearest}?)`
 }

@@ -116,7 +116,7 @@ export class UsageChecks {
     if (topic !== undefined && (partition === undefined || topic.partitions.has(partition))) return
     const message =
       topic === undefined
-        ? `Topic ${name} does not exist${nearestOf(name, topicsByName.keys())}`
+        ? `Topic ${name} does not exist${nearestOf(name, topicsByName.keys())}. If no client creates it in this test, add it to the seed`
         : `Partition ${name}-${partition} does not exist`
     throw new KafkaError(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, message)
   }

@@ -36,7 +36,9 @@ export interface ControlContext {
   /** Like the broker's methods, but they report their warnings and what they removed. */
   readonly content: {
     seed(seed: LoadedSeed): Promise<readonly string[]>
-    reset(options?: ResetOptions): Promise<RestoreResult & { readonly warnings: readonly string[] }>
+    reset(
+      options: ResetOptions & { readonly checkFaults?: boolean },
+    ): Promise<RestoreResult & { readonly warnings: readonly string[] }>
     /** @throws RestoreError */
     undo(): Promise<RestoreResult>
     restore(snapshot: BrokerSnapshot): Promise<RestoreResult>
@@ -53,6 +55,8 @@ export interface ControlContext {
   readonly journal: RequestJournal
   readonly checks: UsageChecks
   readonly tests: TestScopes
+  /** Runs the checks of a test's end. @throws TestWarningsError */
+  readonly checkTests: () => Promise<readonly string[]>
   readonly processing: ProcessingWaits
   readonly isolated: Omit<IsolatedBrokers, 'onStart'>
   readonly report: () => Promise<TestReport>

@@ -62,9 +62,12 @@ export class ActiveFault implements Fault {
     return !this.#isSpent
   }
 
-  /** Whether a test relies on its firing. A fault without a count on a periodic request describes a state instead. */
+  /**
+   * Whether a test relies on its firing. A fault without a count on a periodic request describes a state instead,
+   * and one with a probability only has to match a request.
+   */
   get mustFire(): boolean {
-    if (this.#isSpent || this.#spec.probability !== undefined) return false
+    if (this.#isSpent || (this.#spec.probability !== undefined && this.calls > 0)) return false
     return !this.selectsPeriodicRequest || Number.isFinite(this.#maxHits)
   }
 

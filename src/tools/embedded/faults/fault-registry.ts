@@ -77,6 +77,12 @@ export interface FaultRegistryOptions {
 
 const STOPPED_MAX = 100
 
+const IDLE_ADVICE = {
+  end: '. Check its selectors. If this is intended, stop it before the test ends',
+  reset:
+    ', and a reset removed it. Add it after the reset, in the test that needs it, or check its selectors. If this is intended, stop it before the reset',
+}
+
 interface RequestFault {
   readonly fault: ActiveFault
   readonly matcher: RequestMatcher
@@ -138,13 +144,16 @@ export class FaultRegistry implements Faults, RequestInterceptor {
     })
   }
 
-  /** Describes the unfired faults after an id that a test relies on. */
-  describeIdle(afterId = 0): readonly string[] {
+  /**
+   * Describes the unfired faults after an id that a test relies on.
+   * @param event the event that removes them
+   */
+  describeIdle(afterId = 0, event: keyof typeof IDLE_ADVICE = 'end'): readonly string[] {
     return this.unfired
       .filter(({ id, mustFire }) => id > afterId && mustFire)
       .map(
         ({ id, spec, calls }) =>
-          `Fault ${id} (${describeFault(spec)}) never fired (matching requests: ${calls}). Check its selectors. If this is intended, stop it before the test ends`,
+          `Fault ${id} (${describeFault(spec)}) never fired (matching requests: ${calls})${IDLE_ADVICE[event]}`,
       )
   }
 

@@ -14,14 +14,19 @@ t.test('a suspicious call throws, and names the nearest match', async (t) => {
   await fixture.initTransactions('payments')
   const orders = broker.topic('orders')
   const { faults, journal } = broker
-  const odrers = 'Topic odrers does not exist (did you mean orders?)'
+  const remedy = '. If no client creates it in this test, add it to the seed'
+  const odrers = `Topic odrers does not exist (did you mean orders?)${remedy}`
+  await broker.seed({ topics: { 'shop.t': {}, 'shop.refunds': {} } })
   const biling = 'Group biling does not exist (did you mean billing?)'
   const calls: readonly (readonly [string | RegExp, () => unknown])[] = [
     [odrers, () => broker.topic('odrers').count()],
     [odrers, () => broker.topic('odrers').records()],
     [odrers, () => broker.group('billing').lag('odrers')],
     [odrers, () => faults.redeliver('billing', { topic: 'odrers' })],
-    ['Topic invoices does not exist', () => broker.topic('invoices').count()],
+    [`Topic invoices does not exist${remedy}`, () => broker.topic('invoices').count()],
+    [`Topic shop.dlq does not exist${remedy}`, () => broker.topic('shop.dlq').records()],
+    [/did you mean shop.refunds/, () => broker.topic('shop.refnuds').records()],
+    [/did you mean shop.refunds/, () => broker.topic('shop-refunds').records()],
     ['Partition orders-1 does not exist', () => orders.records({ partition: 1 })],
     [biling, () => broker.group('biling').lag()],
     [biling, () => broker.group('biling').offsets()],

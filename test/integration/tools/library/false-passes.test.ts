@@ -8,6 +8,7 @@ import { KAFKA_EXPIRATION } from '../../../../src/tools/embedded/options/expirat
 import { assertMatch } from '../../../support/assert-match.ts'
 import { disconnectPermanently } from '../../../support/clients/kafkajs.ts'
 import { temporaryDirectory } from '../../../support/teardown.ts'
+import { waitUntilFetching } from '../../../support/wait-until-fetching.ts'
 
 const ONE = { records: [{ value: 'seeded' }] }
 const EMPTY = { topics: { orders: {}, refunds: {} } }
@@ -40,7 +41,7 @@ async function start(t: Test, options: BrokerOptions) {
     await consumer.run({
       eachMessage: async ({ message }) => void handled.push(`${message.value}`),
     })
-    await broker.waitForAssignment(groupId)
+    await waitUntilFetching(broker, groupId)
   }
   const bothReject = async (groupId: string, message: RegExp): Promise<void> => {
     await t.rejects(broker.waitForProcessed(groupId), skipped(message))
@@ -107,12 +108,10 @@ for (const reset of [undefined, 'all', 'keep-topics', 'none'] as const) {
     await orders.produce('read')
     await broker.waitForProcessed('billing')
     await broker.topic('refunds').produce('unread')
-    await t.rejects(broker.waitForProcessed('billing', SOON), skipped(/^No group reads refunds,/))
-    await (await broker.createTopic('returns')).produce('unread')
-    await t.rejects(broker.waitForIdle(SOON), skipped(/No group reads returns,/))
+    await t.rejects(broker.waitForIdle(SOON), skipped(/^No group reads refunds,/))
     await (await broker.createTopic('allowed')).produce('unread')
     await broker.waitForIdle({ allowSkipped: true, settleMs: 0 })
-    await t.resolves(broker.waitForProcessed('billing', SOON), 'allowSkipped lasts')
+    await t.resolves(broker.waitForIdle(SOON), 'allowSkipped lasts')
   })
 
   t.test(`${mode}, a wait allows for a consumer that starts late`, async (t) => {
@@ -431,29 +430,6 @@ t.test("without a scope, a wait after a group's start does not excuse its skip",
   await broker.waitForProcessed('refunder')
   await t.rejects(broker.waitForProcessed('billing'), skipped(/orders-0@0/))
 })
-
-t.test(
-  'unread input is a warning only without a scope, beside input of a named topic',
-  async (t) => {
-    const { broker, orders, consume, warnings } = await start(t, { seed: EMPTY })
-    const wait = () => broker.waitForProcessed('billing', 'orders', SOON)
-    await consume('billing')
-    await (await broker.createTopic('odrers')).produce('the only input')
-    await t.rejects(wait(), skipped(/No group reads odrers/))
-
-    await broker.topic('refunds').produce('of an earlier test')
-    await orders.produce('a')
-    await broker.waitForProcessed('billing', 'orders')
-    await wait()
-    assertMatch(t, warnings, [/^No group reads refunds/])
-
-    await broker.beginTest({ reset: 'none' })
-    await orders.produce('b')
-    await broker.waitForProcessed('billing', 'orders')
-    await broker.topic('refunds').produce('of this test')
-    await t.rejects(wait(), skipped(/No group reads refunds/))
-  },
-)
 
 for (const moment of ['late', 'late, at the earliest offset', 'first'] as const) {
   t.test(`in a scope, an observer of the output starts ${moment}`, async (t) => {

@@ -46,7 +46,7 @@ t.test('the report explains each pending wait as its timeout does', async (t) =>
   t.notMatch(await broker.report(), /Pending waits/)
   const pending = startWaits(broker, 60_000)
   const lines = timeouts.map(({ message }) => `  ${message.replace('Fault 1', 'Fault 2')}\n`)
-  const [section] = (await broker.report()).split(/^(?=\S)/m)
+  const [section = ''] = (await broker.report()).split(/^(?=\S)/m)
   t.equal(withoutTimes(section), withoutTimes(`Pending waits:\n${lines.join('')}`))
   await broker.beginTest({ reset: 'none' })
   t.notMatch(await broker.report(), /Pending waits/, 'those of an earlier test')

@@ -7,6 +7,7 @@ import { Fixture } from '../../../support/broker-fixture.ts'
 import { disconnectPermanently } from '../../../support/clients/kafkajs.ts'
 import { ShareMember } from '../../../support/share-member.ts'
 import { until } from '../../../support/until.ts'
+import { waitUntilFetching } from '../../../support/wait-until-fetching.ts'
 
 const seed = { topics: { orders: { records: [{ value: 'seeded' }] }, payments: {}, receipts: {} } }
 const NOW = { timeoutMs: 0 }
@@ -34,7 +35,7 @@ async function start(t: Test, options: BrokerOptions = {}) {
     await consumer.connect()
     await consumer.subscribe({ topic })
     await consumer.run({ eachMessage: async () => {}, ...run })
-    await broker.waitForAssignment(groupId)
+    await waitUntilFetching(broker, groupId)
     return consumer
   }
   return { broker, consume, warnings }
@@ -178,7 +179,7 @@ t.test('a timeout names whatever is not idle', async (t) => {
   await (await producer.transaction()).send({ topic: 'payments', messages: [{ value: 'a' }] })
   await producer.disconnect()
   await t.rejects(
-    broker.waitForIdle({ ...NOW, groups: ['audit'] }),
+    broker.waitForIdle({ ...NOW, groups: ['audit', 'billing'] }),
     /audit has no members; group billing has a lag of 1.*; transaction shop is Ongoing/,
   )
 })

@@ -36,7 +36,7 @@ t.test('a test adds data without a client', async (t) => {
   })
   await t.rejects(broker.waitForProcessed('billing', { timeoutMs: 0 }), /process all its topics/)
   const processed = broker.waitForProcessed('billing', 'orders')
-  await billing.commit({ orders: 2 })
+  await billing.commit({ orders: { 1: 2 } })
   await processed
   await t.rejects(billing.commit({ orders: -1 }), TypeError)
 })

@@ -1,6 +1,6 @@
 import { connect } from 'node:net'
 import { runInNewContext } from 'node:vm'
-import { expectWarning, t } from '#tap'
+import { t } from '#tap'
 import { type RunningBroker, startBroker, WaitTimeoutError } from '../../../../src/index.ts'
 import { assertMatch } from '../../../support/assert-match.ts'
 import { Fixture } from '../../../support/broker-fixture.ts'
@@ -26,7 +26,6 @@ function freezeTimers(t: { teardown(end: () => void): void }): void {
 }
 
 t.test('a broker starts and runs under fake timers', async (t) => {
-  expectWarning(t, /^Fault 1 \(drop api=Fetch\) never fired/)
   const fixture = await Fixture.start(t)
   const running = fixture.broker
   await fixture.initTransactions('payments')
@@ -42,7 +41,7 @@ t.test('a broker starts and runs under fake timers', async (t) => {
     )
     if (broker === running) await broker.faults.fenceProducer('payments')
     else await t.rejects(broker.faults.fenceProducer('payments'), /does not exist/)
-    await broker.reset()
+    await t.rejects(broker.reset(), /never fired/)
     await broker.restart()
     t.strictSame(broker.topics(), ['orders'])
   }

@@ -5,6 +5,7 @@ import { type BrokerOptions, SkippedRecordsError, startBroker } from '../../../.
 import { assertMatch } from '../../../support/assert-match.ts'
 import { Fixture } from '../../../support/broker-fixture.ts'
 import { disconnectPermanently } from '../../../support/clients/kafkajs.ts'
+import { waitUntilFetching } from '../../../support/wait-until-fetching.ts'
 
 const ONE = { records: [{ value: 'a' }] }
 const seed = { topics: { orders: {}, refunds: {}, payments: {}, rates: ONE } }
@@ -29,7 +30,7 @@ async function start(t: Test, options: BrokerOptions = {}) {
     consumers.push(consumer)
     await consumer.subscribe({ topic })
     await consumer.run({ eachMessage: async () => {}, ...run })
-    await broker.waitForAssignment(groupId)
+    await waitUntilFetching(broker, groupId)
     return consumer
   }
   const send = async (topic: string): Promise<void> => {
@@ -299,7 +300,7 @@ t.test('a pattern that exceeds its time limit causes a warning', async (t) => {
   const logger = { ...silentLogger, warn: (_: object, text: string) => void warnings.push(text) }
   const { broker, send } = await start(t, { logger })
   const { name } = await broker.createTopic(`${'a'.repeat(60)}-`)
-  broker.faults.error('Produce', 'INVALID_RECORD', { topic: /^(?!b)(a+)+$/ })
+  await using _ = broker.faults.error('Produce', 'INVALID_RECORD', { topic: /^(?!b)(a+)+$/ })
   await send('orders')
   t.strictSame(warnings, [])
   await send(name)

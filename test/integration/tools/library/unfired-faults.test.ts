@@ -1,7 +1,14 @@
 import { Kafka } from 'kafkajs'
 import { type Test, t } from '#tap'
 import { silentLogger } from '../../../../src/env/logger.ts'
-import type { BrokerOptions, FaultSpec } from '../../../../src/index.ts'
+import {
+  type BrokerOptions,
+  type FaultSpec,
+  startBroker,
+  startCluster,
+} from '../../../../src/index.ts'
+import { loadConsole } from '../../../../src/tools/console/load-console.ts'
+import { EmbeddedBroker } from '../../../../src/tools/embedded/embedded-broker.ts'
 import { assertMatch } from '../../../support/assert-match.ts'
 import { Fixture } from '../../../support/broker-fixture.ts'
 import { disconnectPermanently } from '../../../support/clients/kafkajs.ts'
@@ -41,7 +48,7 @@ t.test('a trigger that was not reached fails too', async (t) => {
   await t.rejects(scope.end(), /never fired \(matching requests: 1\)/)
 })
 
-t.test('a fault that fired, was stopped or has a probability fails no test', async (t) => {
+t.test('a fault that fired, was stopped or matched with a probability fails no test', async (t) => {
   const { broker, inject, produce, warnings } = await start(t, { failOnWarnings: true })
   const tests: Readonly<Record<string, () => unknown>> = {
     fired: () => inject('orders'),
@@ -53,7 +60,7 @@ t.test('a fault that fired, was stopped or has a probability fails no test', asy
       inject()
       return broker.faults.clear()
     },
-    'a probability': () => inject().probability(0.5),
+    'a probability': () => inject('orders').probability(0),
     'a state, which does not fire': () => broker.faults.capVersions('Fetch', 11),
   }
   for (const [name, test] of Object.entries(tests)) {
@@ -64,6 +71,14 @@ t.test('a fault that fired, was stopped or has a probability fails no test', asy
   }
   await broker.close()
   t.strictSame(warnings, [])
+})
+
+t.test('a fault with a probability fails if it has matched no request', async (t) => {
+  const { broker, inject, produce } = await start(t)
+  const scope = await broker.beginTest()
+  inject().probability(0.5)
+  await produce()
+  await t.rejects(scope.end(), /topic=odrers probability=0.5 .*never fired/)
 })
 
 t.test('a fault fails only the scope that added it', async (t) => {
@@ -84,19 +99,51 @@ for (const order of ['in order', 'in reverse order']) {
   })
 }
 
-t.test('without a scope, a reset warns, or fails with failOnWarnings', async (t) => {
-  const lenient = await start(t)
-  lenient.inject()
-  await lenient.broker.reset()
-  assertMatch(t, lenient.warnings, [NEVER_FIRED.message])
-
-  const { broker, inject, warnings } = await start(t, { failOnWarnings: true })
+t.test('a reset that removes an unfired fault completes, and fails once', async (t) => {
+  const { broker, inject, warnings } = await start(t)
+  const removed = { ...NEVER_FIRED, message: /odrers\) never fired .* a reset removed it/ }
   inject()
-  await t.rejects(broker.reset(), NEVER_FIRED)
+  await broker.topic('orders').produce('a')
+  await t.rejects(broker.reset(), removed)
+  t.equal(await broker.topic('orders').count(), 0)
   await t.resolves(broker.reset())
+
+  const outer = await broker.beginTest()
   inject()
-  await broker.close()
-  assertMatch(t, warnings, [NEVER_FIRED.message])
+  await t.rejects(broker.beginTest(), removed)
+  await t.resolves(outer.end())
+  t.strictSame(warnings, [])
+})
+
+for (const startBrokers of [startBroker, startCluster]) {
+  t.test(`after ${startBrokers.name}, close releases the ports, and fails once`, async (t) => {
+    const brokers = await startBrokers()
+    const port = Number(/:(\d+)/.exec(brokers.bootstrapServers)![1])
+    brokers.faults.drop('Produce', { topic: 'odrers' })
+    await t.rejects(brokers.close(), NEVER_FIRED)
+    await t.resolves(brokers.close())
+    await (await startBroker({ port })).close()
+  })
+}
+
+t.test("a developer's broker only warns, unless a test asks for the check", async (t) => {
+  const warnings: string[] = []
+  const logger = { ...silentLogger, warn: (_: object, text: string) => void warnings.push(text) }
+  const broker = await EmbeddedBroker.start({ logger, controlPort: 0 }, loadConsole)
+  t.teardown(() => broker.close())
+  const statusOf = async (path: string): Promise<number> => {
+    broker.faults.drop('Produce', { topic: 'odrers' })
+    return (await fetch(broker.controlUrl + path, { method: 'POST' })).status
+  }
+  t.equal(await statusOf('/reset'), 200)
+  t.equal(await statusOf('/reset?checkFaults=true'), 409)
+  t.equal(await statusOf('/check'), 409)
+  await broker.beginTest()
+  t.equal(await statusOf('/reset'), 409)
+  t.equal(await statusOf('/reset?checkFaults=false'), 200)
+  broker.faults.drop('Produce', { topic: 'odrers' })
+  await t.resolves(broker.close())
+  assertMatch(t, warnings, Array(3).fill(NEVER_FIRED.message))
 })
 
 t.test('a fault without a count need not fire on a periodic request that it selects', async (t) => {

@@ -51,7 +51,7 @@ export function TestDataView() {
         <ConfirmButton
           action="Reset"
           target="all data"
-          onConfirm={perform('/reset', 'Reset complete. Clients stay connected.')}
+          onConfirm={perform('/reset?checkFaults=false', 'Reset complete. Clients stay connected.')}
         >
           All topics, records, groups and transactions are deleted, and any seeds are loaded again.
           Clients stay connected. You can undo the reset.

@@ -80,6 +80,9 @@ const resetRoutes = (changeLock: Mutex): readonly Route<ControlContext>[] => [
         'Keep topics and running consumers; delete records and groups without members.',
       ),
       restartBrokers: flag('Also start the brokers that are stopped or killed.'),
+      checkFaults: flag(
+        'Fail after the reset if it removed a fault that never fired (default: true in a test scope).',
+      ),
     },
     responseSchema: ResetResult,
     handle: async ({ context: { content }, query }) => {

@@ -45,6 +45,17 @@ export const testRoutes = (changeLock: Mutex): readonly Route<ControlContext>[] 
     },
   }),
   route({
+    method: 'POST',
+    path: '/check',
+    operationId: 'checkTests',
+    summary: "Run the checks of a test's end without a scope, such as for faults that never fired",
+    responseSchema: DoneWithWarnings,
+    handle: async ({ context }) => ({
+      done: true,
+      ...warningsModel(await changeLock.run(context.checkTests)),
+    }),
+  }),
+  route({
     method: 'GET',
     path: '/report',
     operationId: 'getReport',

@@ -155,14 +155,13 @@ export const waitRoutes = (): readonly Route<ControlContext>[] => [
     method: 'POST',
     path: '/wait/idle',
     operationId: 'waitForIdle',
-    summary:
-      'Wait until all groups with members have processed all records, and no transaction is open',
+    summary: 'Wait until the groups have processed all records, and no transaction is open',
     body: object(
       {},
       {
         groups: list(
           text(),
-          'Groups that must have members, or commit without joining (default: any one, if the test has written records).',
+          'The groups to wait for. Each must have members, or commit without joining (default: all groups with members, and at least one if the test has written records).',
         ),
         settleMs: integer(
           'Time in ms for which it must stay idle (default: 50).',

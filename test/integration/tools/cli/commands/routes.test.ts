@@ -118,6 +118,7 @@ for (const format of ['', ' --json']) {
       [0, 0, 0],
       'the faults are left for the application',
     )
+    await routed.broker.faults.clear()
   })
 }
 

@@ -1,5 +1,5 @@
 import { deserialize, serialize } from 'node:v8'
-import { expectWarning, t } from '#tap'
+import { t } from '#tap'
 import { ErrorCode } from '../../../../../src/protocol/errors.ts'
 import { buildBatch } from '../../../../../src/protocol/records/index.ts'
 import { assertMatch } from '../../../../support/assert-match.ts'
@@ -69,8 +69,7 @@ t.test('reset restores the seed and removes everything else', async (t) => {
     validateOnly: false,
   })
   fixture.broker.faults.error('Metadata', 'UNKNOWN_SERVER_ERROR')
-  expectWarning(t, /^Fault 1 \(error api=Metadata .*\) never fired/)
-  await fixture.broker.reset()
+  await t.rejects(fixture.broker.reset(), /^Fault 1 \(error api=Metadata .*\) never fired/)
   t.strictSame(fixture.broker.topics(), ['a'])
   t.strictSame(await fixture.broker.groups(), ['g'])
   const records = await fixture.broker.topic('a').records()

@@ -1,5 +1,5 @@
 import { Kafka, logLevel } from 'kafkajs'
-import { expectWarning, t } from '#tap'
+import { t } from '#tap'
 import { type RunningBrokers, startBroker, startCluster } from '../../../../../src/index.ts'
 import { assertMatch, containing } from '../../../../support/assert-match.ts'
 import { ControlFixture } from '../../../../support/harness/control/control-fixture.ts'
@@ -104,7 +104,6 @@ t.test("a test's stopped brokers return when it ends", async (t) => {
 })
 
 t.test('the report explains a failed test, and only that test', async (t) => {
-  expectWarning(t, /^Fault 4 \(drop api=Produce topic=odrers\) never fired/)
   const broker = await startBroker({ seed, clock: 'virtual' })
   t.teardown(() => broker.close())
   await (await broker.createTopic('read')).produce('a')
@@ -148,4 +147,5 @@ t.test('the report explains a failed test, and only that test', async (t) => {
   broker.faults.drop('Produce', { topic: 'odrers' })
   await broker.stop()
   t.match(await broker.report(), /Groups:\n {2}Unavailable: .*odrers/s)
+  await t.rejects(broker.close(), /^Fault 4 \(drop api=Produce topic=odrers\) never fired/)
 })

@@ -305,7 +305,7 @@ t.test('an assignment wait includes fetching unless that is disabled', async (t)
   const assigned = [{ clientId: 'paused', assignment: [{ topic: 'orders', partitions: [0] }] }]
   const waiting = { groupId: 'g', fetching: false }
   assertMatch(t, await control.post('/wait/assignment', waiting), { members: assigned })
-  const message = /not yet fetching from orders-0$/
+  const message = /not yet fetching from orders-0\. .*poll\(\)/
   const timedOut = { status: 408, body: { error: { code: 'WAIT_TIMEOUT', message } } }
   t.match(
     await control.request('POST', '/wait/assignment', { groupId: 'g', timeoutMs: 30 }),

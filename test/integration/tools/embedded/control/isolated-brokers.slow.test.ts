@@ -79,7 +79,7 @@ t.test('ports are not reused, and the number of brokers is limited', async (t) =
     const bootstrapServers = `localhost:${Math.max(2, ++starts)}`
     return {
       bootstrapServers,
-      checkIsolatedTest: async () => [],
+      checkTests: async () => [],
       close: async () => {},
     } as unknown as IsolatedBroker
   })

@@ -1,5 +1,5 @@
 import { Kafka } from 'kafkajs'
-import { expectWarning, t } from '#tap'
+import { t } from '#tap'
 import { startCluster } from '../../../../../src/index.ts'
 import { ApiKey } from '../../../../../src/protocol/api-keys.ts'
 import { ErrorCode } from '../../../../../src/protocol/errors.ts'
@@ -342,7 +342,6 @@ t.test('triggers: the nth call, a probability from a seed, until', async (t) => 
 })
 
 t.test('waiting for a fault that never fires reports the recent requests', async (t) => {
-  expectWarning(t, /^Fault 1 \(error api=EndTxn .*\) never fired/)
   const fixture = await Fixture.start(t)
   const fault = fixture.broker.faults.error('EndTxn', 'INVALID_TXN_STATE').once()
   await fixture.client('tester').request('Metadata', 9, metadataBody([]))
@@ -351,6 +350,7 @@ t.test('waiting for a fault that never fires reports the recent requests', async
     message:
       /error api=EndTxn.* 0 of 1 times in 20 ms \(matching requests: 0\); recent .*Metadata from tester/,
   })
+  await fault.stop()
 })
 
 t.test('rejects invalid specifications', async (t) => {

@@ -109,7 +109,7 @@ t.test('a group selector applies only to the fetches of its members', async (t) 
   await heartbeat('shared', 'billing')
   await heartbeat('shared', 'shipping')
   broker.faults.error('Fetch', 'KAFKA_STORAGE_ERROR', { group: 'billing' })
-  broker.faults.error('*', 'KAFKA_STORAGE_ERROR', { transactionalId: 'any' })
+  await using _ = broker.faults.error('*', 'KAFKA_STORAGE_ERROR', { transactionalId: 'any' })
   const errorOf = async (id: string) => (await fixture.client(id).fetch('orders')).errorCode
   t.equal(await errorOf('biller'), ErrorCode.KAFKA_STORAGE_ERROR)
   for (const other of ['shipper', 'no-group', 'shared', 'shared']) t.equal(await errorOf(other), 0)
@@ -206,13 +206,9 @@ t.test('a fault that never fired is reported once, on reset or close', async (t)
   broker.faults.delay('Produce', 1)
   broker.faults.capVersions('Fetch', 11)
   await client.produce({ orders: [0] })
-  await broker.reset()
+  await t.rejects(broker.reset(), /^Fault 1 \(.*odrers\) never fired .* a reset removed it[^\n]*$/)
   broker.faults.drop('Heartbeat')
   await broker.faults.drop('JoinGroup').stop()
-  await broker.close()
-  const advice = 'Check its selectors. If this is intended, stop it before the test ends'
-  t.strictSame(warnings, [
-    `Fault 1 (error api=Produce error=INVALID_RECORD topic=odrers) never fired (matching requests: 0). ${advice}`,
-    `Fault 4 (drop api=Heartbeat) never fired (matching requests: 0). ${advice}`,
-  ])
+  await t.rejects(broker.close(), /^Fault 4 \(drop api=Heartbeat\) never fired[^\n]*$/)
+  t.strictSame(warnings, [])
 })

@@ -30,13 +30,22 @@ record ControlClient(String url, String token) {
     return send(method, path, json, "application/json");
   }
 
-  /** Deletes a resource, even if a test has left its thread interrupted, which would abort the request. */
-  Map<String, Object> delete(String path) {
+  /** Sends a request without a body, even if a test has left its thread interrupted, which would abort it. */
+  Map<String, Object> cleanUp(String method, String path) {
     boolean isInterrupted = Thread.interrupted();
     try {
-      return call("DELETE", path, null);
+      return call(method, path, null);
     } finally {
       if (isInterrupted) Thread.currentThread().interrupt();
+    }
+  }
+
+  /** Runs the checks of a test's end. Ignores other errors, because the process may have exited. */
+  void checkTests() {
+    try {
+      printWarnings(cleanUp("POST", "/check"));
+    } catch (SamsaException e) {
+      if ("TEST_WARNINGS".equals(e.code)) throw e;
     }
   }
 

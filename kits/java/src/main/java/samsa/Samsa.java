@@ -171,7 +171,8 @@ public final class Samsa
       stop();
       throw new IllegalStateException("The Samsa extension field must be static");
     }
-    TestScope test = beginTest(Map.of("reset", (isIsolated ? Reset.NONE : resetMode).apiName, "name", nameOf(context)));
+    String name = TestScope.nameOf(context);
+    TestScope test = beginTest(Map.of("reset", (isIsolated ? Reset.NONE : resetMode).apiName, "name", name));
     storeOf(context).put(context.getUniqueId(), test);
   }
 
@@ -190,11 +191,6 @@ public final class Samsa
     users = 1;
   }
 
-  /** Returns a unique name such as {@code shop.ShopTest/anOrderIsPaid()/#2}. */
-  private static String nameOf(ExtensionContext context) {
-    return context.getUniqueId().replaceFirst("^\\[engine:[^]]*]/", "").replaceAll("\\[[\\w-]+:|]", "");
-  }
-
   /** Reports a failure before {@code @AfterEach} methods close the clients. */
   @Override
   public void afterTestExecution(ExtensionContext context) {
@@ -206,9 +202,7 @@ public final class Samsa
   @Override
   public void afterEach(ExtensionContext context) {
     afterTestExecution(context);
-    if (isIsolated && storeOf(context).get(context.getUniqueId()) != null) {
-      releaseIsolated();
-    }
+    if (isIsolated && storeOf(context).get(context.getUniqueId()) != null) releaseIsolated();
     endScope(context);
   }
 
@@ -223,7 +217,7 @@ public final class Samsa
     if (--users == 0 && !isStartedByCaller) {
       isClassEnding = process != null;
       storeOf(context).put(ClassEnd.class, new ClassEnd());
-      stop();
+      checkAndStop();
     }
     endScope(context);
   }
@@ -310,11 +304,20 @@ public final class Samsa
     schemaRegistryUrl = (String) started.get("schemaRegistryUrl");
   }
 
+  /** Stops the broker, and then throws a {@link SamsaException} if a fault never fired. */
   @Override
   public synchronized void close() {
     isClosed = bootstrapServers != null;
     isStartedByCaller = false;
-    stop();
+    checkAndStop();
+  }
+
+  private void checkAndStop() {
+    try {
+      if (process != null && !isIsolated) control.checkTests();
+    } finally {
+      stop();
+    }
   }
 
   private void stop() {
@@ -323,7 +326,7 @@ public final class Samsa
       String path = isolatedPath;
       process = null;
       isolatedPath = null;
-      ControlClient.printWarnings(HOSTS.get(options).control.delete(path));
+      ControlClient.printWarnings(HOSTS.get(options).control.cleanUp("DELETE", path));
       return;
     }
     SHARED.remove(options, this);
@@ -370,10 +373,10 @@ public final class Samsa
 
   /**
    * Restores the seed and the virtual clock, and stops all faults. Clients stay connected. Topics are kept if
-   * the {@link #resetMode} is not {@link Reset#ALL}.
+   * the {@link #resetMode} is not {@link Reset#ALL}. Fails if it has removed a fault that never fired.
    */
   public void reset() {
-    ControlClient.printWarnings(call("POST", "/reset?keepTopics=" + (resetMode != Reset.ALL), null));
+    ControlClient.printWarnings(call("POST", "/reset?checkFaults=true&keepTopics=" + (resetMode != Reset.ALL), null));
   }
 
   /** Saves all topics, records and groups, and returns an id for {@link #restore}. */

@@ -1,5 +1,7 @@
 package samsa;
 
+import org.junit.jupiter.api.extension.ExtensionContext;
+
 /** A test in progress. Closing it reverts the test's seeds, faults and changes to the clock. */
 public final class TestScope implements AutoCloseable {
   private final Samsa samsa;
@@ -12,6 +14,11 @@ public final class TestScope implements AutoCloseable {
     this.samsa = samsa;
     this.id = id;
     this.run = samsa.run();
+  }
+
+  /** Returns a unique name such as {@code shop.ShopTest/anOrderIsPaid()/#2}. */
+  static String nameOf(ExtensionContext context) {
+    return context.getUniqueId().replaceFirst("^\\[engine:[^]]*]/", "").replaceAll("\\[[\\w-]+:|]", "");
   }
 
   /** Prints the {@linkplain Samsa#report report} to standard error, once. Never throws. */
@@ -27,6 +34,6 @@ public final class TestScope implements AutoCloseable {
 
   @Override
   public void close() {
-    if (samsa.run() == run) ControlClient.printWarnings(samsa.control().delete("/tests/" + id));
+    if (samsa.run() == run) ControlClient.printWarnings(samsa.control().cleanUp("DELETE", "/tests/" + id));
   }
 }

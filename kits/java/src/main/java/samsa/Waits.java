@@ -2,6 +2,7 @@ package samsa;
 
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 
 /** The waits of {@link Samsa}. Each also accepts the option {@code "timeoutMs"}. */
 public interface Waits extends ControlApi {
@@ -42,7 +43,29 @@ public interface Waits extends ControlApi {
 
   /** @param options {@code "topics"}, {@code "clientId"} and {@code "fetching"} */
   default void waitForAssignment(String groupId, Map<String, ?> options) {
-    await("assignment", Map.of("groupId", groupId), options);
+    try {
+      await("assignment", Map.of("groupId", groupId), options);
+    } catch (SamsaException e) {
+      if (!"WAIT_TIMEOUT".equals(e.code)) throw e;
+      String advice =
+          "If the test polls this consumer itself, call waitForAssignment(groupId, () -> consumer.poll(timeout))";
+      throw new SamsaException(e.getMessage() + "\n" + advice, e.code);
+    }
+  }
+
+  /**
+   * Like {@link #waitForAssignment(String)}, for a consumer that the test polls itself.
+   *
+   * @param poll called repeatedly in this thread, such as {@code () -> consumer.poll(Duration.ofMillis(100))}
+   * @return the records that it has returned during the wait
+   */
+  default <T> List<T> waitForAssignment(String groupId, Supplier<? extends Iterable<T>> poll) {
+    return waitForAssignment(groupId, poll, Map.of());
+  }
+
+  /** @param options those of {@link #waitForAssignment(String, Map)} */
+  default <T> List<T> waitForAssignment(String groupId, Supplier<? extends Iterable<T>> poll, Map<String, ?> options) {
+    return Polling.during(() -> await("assignment", Map.of("groupId", groupId), options), poll);
   }
 
   /** Waits until a group has committed this offset, or a later one, in any partition of a topic. */
@@ -76,9 +99,9 @@ public interface Waits extends ControlApi {
   }
 
   /**
-   * Waits until every group with members has processed all records, and no transaction is open.
+   * Waits until the groups have processed all records, and no transaction is open.
    *
-   * @param groupIds groups that must be running (default: any one, if the test has written records)
+   * @param groupIds the groups, which must be running (default: all groups with members)
    */
   default void waitForIdle(String... groupIds) {
     waitForIdle(groupIds.length == 0 ? Map.of() : Map.of("groups", List.of(groupIds)));

@@ -1,5 +1,5 @@
 import { Kafka, type KafkaConfig } from 'kafkajs'
-import { expectWarning, type Test, t } from '#tap'
+import { type Test, t } from '#tap'
 import { startBroker, startCluster } from '../../../../../../src/index.ts'
 
 async function connectAdmin(t: Test, config: KafkaConfig) {
@@ -28,8 +28,7 @@ t.test('presents each kind of bad certificate', async (t) => {
   }
   await admin.listTopics()
   await broker.faults.certificate('expired', { times: 1 })
-  expectWarning(t, /^Fault 4 \(certificate problem=expired times=1\) never fired/)
-  await broker.reset()
+  await t.rejects(broker.reset(), /^Fault 4 \(certificate problem=expired times=1\) never fired/)
   await connectAdmin(t, client)
 })
 

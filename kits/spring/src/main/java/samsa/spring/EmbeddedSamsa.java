@@ -1,6 +1,7 @@
 package samsa.spring;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
@@ -14,6 +15,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.apache.kafka.clients.admin.AdminClient;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -24,12 +26,17 @@ import org.apache.kafka.common.TopicPartition;
 import org.springframework.kafka.test.EmbeddedKafkaBroker;
 import samsa.Reset;
 import samsa.Samsa;
+import samsa.SamsaException;
 
 /** Implements Spring's embedded broker with a samsa process. */
 public abstract class EmbeddedSamsa implements EmbeddedKafkaBroker {
   private static final Duration ASSIGNMENT_TIMEOUT = Duration.ofMinutes(1);
   private static final Duration POLL_TIMEOUT = Duration.ofMillis(100);
 
+  /** The number of tests in progress. */
+  final AtomicInteger runningTests = new AtomicInteger();
+
+  private final List<String> deferredFailures = new ArrayList<>();
   private final int partitions;
   private final Set<String> topics = ConcurrentHashMap.newKeySet();
   private final Map<String, Object> brokerProperties = new HashMap<>();
@@ -124,8 +131,22 @@ public abstract class EmbeddedSamsa implements EmbeddedKafkaBroker {
 
   @Override
   public synchronized void destroy() {
-    if (samsa != null) samsa.close();
+    Samsa running = samsa;
     samsa = null;
+    try {
+      if (running != null) running.close();
+    } catch (SamsaException e) {
+      deferredFailures.add(e.getMessage());
+    }
+    if (deferredFailures.isEmpty()) return;
+    String message = String.join("\n", deferredFailures);
+    deferredFailures.clear();
+    throw new AssertionError(message);
+  }
+
+  /** Makes {@link #destroy} fail, and with it the test class. */
+  final synchronized void failOnDestroy(String message) {
+    deferredFailures.add(message);
   }
 
   @Override

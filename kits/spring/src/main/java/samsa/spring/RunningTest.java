@@ -10,7 +10,16 @@ record RunningTest(EmbeddedSamsa broker, TestScope scope) {
   /** Returns null unless the broker is a running samsa. As with Spring's broker, its data is kept by default. */
   static RunningTest begin(Object broker) {
     if (!(broker instanceof EmbeddedSamsa embedded) || !embedded.isRunning()) return null;
-    return new RunningTest(embedded, embedded.samsa().beginTest(resetMode()));
+    TestScope scope = embedded.samsa().beginTest(resetMode());
+    embedded.runningTests.incrementAndGet();
+    return new RunningTest(embedded, scope);
+  }
+
+  /** Checks the faults that were added outside of a test, unless a concurrent test may have its own. */
+  static void checkClass(Object broker) {
+    if (broker instanceof EmbeddedSamsa embedded && embedded.isRunning() && embedded.runningTests.get() == 0) {
+      embedded.samsa().call("POST", "/check", null);
+    }
   }
 
   static Reset resetMode() {
@@ -28,6 +37,10 @@ record RunningTest(EmbeddedSamsa broker, TestScope scope) {
   }
 
   void end() {
-    if (broker.isRunning()) scope.close();
+    try {
+      if (broker.isRunning()) scope.close();
+    } finally {
+      broker.runningTests.decrementAndGet();
+    }
   }
 }

@@ -12,10 +12,21 @@ public final class SpringListener extends AbstractTestExecutionListener {
 
   @Override
   public void beforeTestMethod(TestContext context) {
-    if (!BrokerClasses.replace() || !context.hasApplicationContext()) return;
+    context.setAttribute(TEST, RunningTest.begin(brokerOf(context)));
+  }
+
+  /** The context usually outlives the class, and Spring only logs a failure to close it. */
+  @Override
+  public void afterTestClass(TestContext context) {
+    RunningTest.checkClass(brokerOf(context));
+  }
+
+  /** Returns null unless the context has exactly one embedded broker. */
+  private static Object brokerOf(TestContext context) {
+    if (!BrokerClasses.replace() || !context.hasApplicationContext()) return null;
     ApplicationContext beans = context.getApplicationContext();
     String[] names = beans.getBeanNamesForType(EmbeddedKafkaBroker.class, false, false);
-    if (names.length == 1) context.setAttribute(TEST, RunningTest.begin(beans.getBean(names[0])));
+    return names.length == 1 ? beans.getBean(names[0]) : null;
   }
 
   @Override
