@@ -62,10 +62,7 @@ t.test("doctor uses admin requests if the recorded console is a crashed broker's
     )
     t.equal((await run(doctor)).source, 'admin')
     record[Symbol.dispose]()
-    await t.rejects(
-      run(['health', '-b', broker.bootstrapServers]),
-      /no local samsa broker found/,
-    )
+    await t.rejects(run(['health', '-b', broker.bootstrapServers]), /no local samsa broker found/)
   }
   using _record = await publishRecord(broker.bootstrapServers, broker.consoleUrl!, environment)
   assertMatch(t, await run(doctor), { source: 'broker', problems: [] })
