@@ -41,7 +41,7 @@ for (const [keys, count] of [
     await machine.run('a', 'down')
     const filter = (path: string) => !path.endsWith('.sock')
     cpSync(machine.path('a'), machine.path('copy'), { recursive: true, filter })
-    t.match(await machine.run('copy', 'up'), SILENT)
+    t.match(await machine.run('copy', 'up'), { stderr: /copied or moved from .*samsa env/ })
     t.equal(new Set([...ports, ...(await portsOf(machine, 'copy'))]).size, 2 * count)
     for (const line of ['up', 'up --fresh']) {
       t.match(await machine.run('a', line), SILENT, line)
@@ -66,6 +66,27 @@ t.test(
     t.match(await start(), /^localhost:\d+,localhost:\d+$/)
   },
 )
+
+t.test('a branch without the project file keeps the free port', async (t) => {
+  await using machine = new Machine(t, { [A]: 'port: 0' })
+  const { addresses } = await json(machine, 'a', 'up')
+  rmSync(machine.path(A))
+  for (const start of ['first', 'second']) {
+    t.equal((await json(machine, 'a', 'up')).addresses, addresses, start)
+    await machine.run('a', 'down')
+    t.match(await machine.run('a', 'topics'), { exitCode: 1, stderr: /has no fixed port/ })
+  }
+})
+
+t.test("up and env warn if the shell has another worktree's address", async (t) => {
+  await using machine = new Machine(t, { [A]: 'port: 0' })
+  for (const line of ['up', 'up', 'env --format dotenv']) {
+    const result = await machine.run('a', line, { KAFKA_BOOTSTRAP_SERVERS: 'localhost:1' })
+    t.match(result, { exitCode: 0, stderr: /KAFKA_BOOTSTRAP_SERVERS is localhost:1 in this shell/ })
+  }
+  t.match(await machine.run('a', 'up', await json(machine, 'a', 'env')), SILENT)
+  t.match(await machine.run('a', 'env', { KAFKA_BOOTSTRAP_SERVERS: 'localhost:1' }), SILENT)
+})
 
 t.test('a fixed port is not remembered, and its error names the line', async (t) => {
   const port = await freePort()

@@ -27,6 +27,8 @@ export interface Project {
   readonly port: number
   /** The free port that the broker has selected. */
   selectedPort: number | undefined
+  /** Whether the last start with a project file had `port: 0`. */
+  hadFreePort: boolean
   consoleUrl: string | undefined
   readonly files: Revision
   /** The files and the release with which the running broker started. */
@@ -57,6 +59,7 @@ export class World {
       name,
       port,
       selectedPort: undefined,
+      hadFreePort: false,
       consoleUrl: undefined,
       files: { branch, edits: new Set(), ownPort: undefined },
       running: undefined,
@@ -350,13 +353,15 @@ export class World {
     return this.#portFor(project, project.running ?? project.files) || project.selectedPort!
   }
 
-  #portFor({ port }: Project, { branch, ownPort }: Revision): number {
-    return branch === 'fileless' ? this.machine.defaultPort! : (ownPort ?? port)
+  #portFor({ port, hadFreePort }: Project, { branch, ownPort }: Revision): number {
+    if (branch !== 'fileless') return ownPort ?? port
+    return hadFreePort ? 0 : this.machine.defaultPort!
   }
 
   /** Only the machine's processes can reach the port that stands in for 9092. */
   async #query(project: Project, line: string) {
-    if (project.running!.branch !== 'fileless') return query(this.#portOf(project), line)
+    const port = this.#portOf(project)
+    if (port !== this.machine.defaultPort) return query(port, line)
     return JSON.parse((await this.machine.run('', `${line} -b 9092 --json`)).stdout)
   }
 
@@ -394,6 +399,7 @@ export class World {
   #started(project: Project, flags: string): void {
     project.running = { ...structuredClone(project.files), main: this.machine.main }
     project.hasData = true
+    project.hadFreePort = this.#portFor(project, project.files) === 0
     if (!project.isKilled || flags === ' --fresh') project.purged = []
     if (flags === ' --fresh')
       Object.assign(project, { written: [], archived: [], isDisturbed: false })

@@ -21,6 +21,8 @@ const SET_ASIDE = /\.old-\d{8}T\d{6}(-\d+)?$/
 export interface ProjectMarker {
   /** The project file, relative to the data directory's parent. Null if `samsa up` runs without one. */
   readonly file: string | null
+  /** Whether the project file had `port: 0`, which then also applies on a branch that lacks the file. */
+  readonly hasFreePort?: true | undefined
   /** The earlier settings of held topics by topic ID, as release 0.8.0 stored them. */
   readonly unconfirmed?: Readonly<Record<string, Partial<CleanupSettings>>> | undefined
   /** The digests of the differences that `samsa up` has reported. */

@@ -158,12 +158,18 @@ async function specifiedDirectory(file: string): Promise<string | undefined> {
   }
 }
 
+/** Tests whether a directory's data is that of a project file with `port: 0`. */
+export function hadFreePort(directory: string): boolean {
+  const data = findProjectData(directory)
+  return data !== undefined && readMarker(data)?.hasFreePort === true
+}
+
 /**
  * Returns the client port that a project specifies, which is 0 for any free one.
  * @throws TypeError if its file is invalid
  */
-export async function projectPort({ file }: LocalProject): Promise<number> {
-  if (file === undefined) return DEFAULT_PORT
+export async function projectPort({ directory, file }: LocalProject): Promise<number> {
+  if (file === undefined) return hadFreePort(directory) ? 0 : DEFAULT_PORT
   const { readProject } = await import('../../embedded/project/project-file.ts')
   return (await readProject(relative('', file))).options.port ?? DEFAULT_PORT
 }

@@ -41,9 +41,11 @@ export function refuseTimestamp(
 ): void {
   if (position === undefined || !('offset' in position)) return
   const { offset } = position
-  if (!resemblesTimestamp(offset) || ends.some((end) => offset <= end)) return
+  if (ends.some((end) => offset <= end)) return
+  const date = /^(20\d\d)(0[1-9]|1[0-2])([0-3]\d)$/.exec(`${offset}`)?.slice(1).join('-')
+  if (date === undefined && !resemblesTimestamp(offset)) return
   throw new UsageError(
-    `--${option} ${offset} is beyond the last offset. For a timestamp, write --${option} @${offset}. For the end, write --${option} latest`,
+    `--${option} ${offset} is beyond the last offset. For a timestamp, write --${option} ${date ?? `@${offset}`}. For the end, write --${option} latest`,
   )
 }
 

@@ -128,7 +128,11 @@ export function markProjectData(args: StartArguments, logger: Logger): void {
   if (file === undefined || !hasProjectData(args)) return
   const path = dataDirectoryOf(args)
   try {
-    writeMarker(path, { file: relative(dirname(path), file), reported: readMarker(path)?.reported })
+    writeMarker(path, {
+      file: relative(dirname(path), file),
+      hasFreePort: args.project?.options?.port === 0 || undefined,
+      reported: readMarker(path)?.reported,
+    })
   } catch (error) {
     logger.warn({ err: error }, 'Failed to record the project file in the data directory')
   }

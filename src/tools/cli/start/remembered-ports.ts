@@ -33,6 +33,8 @@ export class RememberedPorts {
   readonly startArguments: StartArguments
   private readonly args: StartArguments
   private readonly stored: Ports
+  /** The directory whose ports a copied or moved directory had. */
+  #formerDirectory: string | undefined
 
   private constructor(args: StartArguments, stored: Ports, available: Ports) {
     this.args = args
@@ -43,7 +45,9 @@ export class RememberedPorts {
   static async select(args: StartArguments, environment: Environment): Promise<RememberedPorts> {
     if (!remembersPorts(args)) return new RememberedPorts(args, new Map(), new Map())
     const data = dataDirectoryOf(args)
-    const stored = readPorts(environment[OLD_DATA_VARIABLE] || data, data)
+    const file = readPortsFile(environment[OLD_DATA_VARIABLE] || data)
+    const isOwn = file !== undefined && file.directory === locationOf(data)
+    const stored = isOwn ? portsIn(file) : new Map<string, number>()
     const requested = requestedPorts(args)
     const reserved = new Set([...requested.values(), args.controllerPort, args.consolePort])
     const available = new Map<string, number>()
@@ -52,7 +56,9 @@ export class RememberedPorts {
       reserved.add(port)
       if (await canListen(port, args.host)) available.set(name, port)
     }
-    return new RememberedPorts(args, stored, available)
+    const ports = new RememberedPorts(args, stored, available)
+    if (!isOwn) ports.#formerDirectory = file?.directory
+    return ports
   }
 
   /** Stores the selected ports, and reports those that have changed. Fixed ports are not stored. */
@@ -61,6 +67,12 @@ export class RememberedPorts {
     if (!remembersPorts(args)) return
     const requested = requestedPorts(args)
     const selected = [...actualPorts(started)].filter(([name]) => requested.get(name) === 0)
+    if (this.#formerDirectory !== undefined && requested.get('Kafka') === 0) {
+      logger.warn(
+        { startup: true },
+        `The data was copied or moved from ${this.#formerDirectory}, so it has new ports. To update your applications, run: samsa env`,
+      )
+    }
     for (const [name, port] of selected) {
       const earlier = stored.get(name) ?? port
       if (earlier === port) continue
@@ -129,18 +141,21 @@ function actualPorts({ addresses, dockerPort, schemaRegistryUrl, controlUrl }: S
 /** Returns a path without symbolic links in its parents. `samsa up --fresh` has removed the directory itself. */
 const locationOf = (data: string): string => join(realPath(dirname(data)), basename(data))
 
-/** Returns no ports if the file is missing, damaged, or that of another directory than `data`. */
-function readPorts(source: string, data: string): Ports {
+/** Returns undefined if the file is missing or damaged. */
+function readPortsFile(data: string): PortsFile | undefined {
   try {
-    const content = new NodeDisk().readFile(join(source, PORTS_FILE))
+    const content = new NodeDisk().readFile(join(data, PORTS_FILE))
     const file: PortsFile | null = JSON.parse(content?.toString('utf8') ?? 'null')
-    if (!file || file.directory !== locationOf(data)) return new Map()
-    const isPort = (port: number): boolean => Number.isInteger(port) && port > 0 && port <= MAX_PORT
-    return new Map(Object.entries(file.ports ?? {}).filter(([, port]) => isPort(port)))
+    return typeof file?.directory === 'string' ? file : undefined
   } catch (error) {
-    if (error instanceof DiskError || error instanceof SyntaxError) return new Map()
+    if (error instanceof DiskError || error instanceof SyntaxError) return undefined
     throw error
   }
+}
+
+function portsIn({ ports }: PortsFile): Ports {
+  const isPort = (port: number): boolean => Number.isInteger(port) && port > 0 && port <= MAX_PORT
+  return new Map(Object.entries(ports ?? {}).filter(([, port]) => isPort(port)))
 }
 
 /** @throws DiskError */

@@ -71,6 +71,7 @@ export function parseFault(text: string): FaultSpec {
 function argumentOf(name: string, text: string): unknown {
   if (name === 'once') return text === 'true' ? true : text === 'false' ? false : text
   if (name === 'api' && text.includes(API_SEPARATOR)) return text.split(API_SEPARATOR)
+  if (name === 'ms' && /^\d+ms$/.test(text)) return Number.parseInt(text, 10)
   const isNumber = NUMBERS.has(name) || name === 'error'
   return isNumber && isDecimal(text) ? Number(text) : text
 }

@@ -419,6 +419,11 @@ export function parseCondition(place: 'json' | 'key json', expression: string): 
     throw new TypeError('expected a JSON path, one of = != < <= > >= ~, and a value')
   }
   if (symbol === undefined) return { place, name, operator: 'exists' }
+  if (/^[^"']*\s(&&|\|\|)\s/.test(operand)) {
+    throw new TypeError(
+      'a filter has one condition. To require several, repeat the option; to match this text, quote it',
+    )
+  }
   const text = operand.trim().replace(/^(["'])(.*)\1$/s, '$2')
   return { place, name, operator: SYMBOLS[symbol]!, text, isQuoted: text !== operand.trim() }
 }

@@ -6,6 +6,7 @@ import { withProjectLock } from '../../discovery/project-lock.ts'
 import { parseChoice } from '../../parsing/option-values.ts'
 import { UsageError } from '../../parsing/usage.ts'
 import { dotenvLines, shellLines } from '../../terminal/variables.ts'
+import { warnAboutOtherAddress } from './other-address.ts'
 
 const FORMATS = ['shell', 'dotenv'] as const
 
@@ -32,6 +33,8 @@ export const envCommand: CommandForm = withOptions({
       throw new UsageError('--format cannot be used with --json')
     const names = call.values('bootstrap-env').map(checkVariableName)
     const state = await findState(call)
+    // The shell's form replaces the variable.
+    if (format === 'dotenv') warnAboutOtherAddress(state, call)
     const variables = {
       ...state.variables,
       ...Object.fromEntries(names.map((name) => [name, localAddressOf(state)])),

@@ -16,6 +16,7 @@ import {
   describeIgnoredFiles,
   findEnclosingProject,
   findProjectFile,
+  hadFreePort,
 } from '../../discovery/project-discovery.ts'
 import type { Environment } from '../../parsing/environment.ts'
 import { optionNames } from '../../parsing/options.ts'
@@ -44,8 +45,12 @@ export async function resolveStartArguments(
   const restored = environment[RESTORE_VARIABLE]
   if (restored) return restoredArguments(restored, given, environment)
   const path = parsed.has('no-project') ? undefined : (parsed.value('project') ?? findProjectFile())
-  if (path === undefined) return withoutProjectFile(await withClones(given, environment), parsed)
-  if (path === '') throw new UsageError('--project must not be empty')
+  if (path === undefined) {
+    // A worktree keeps its own port on a branch that lacks the project file.
+    const keepsPort = !hasFlags(parsed) && !parsed.has('no-project') && hadFreePort('.')
+    const options = keepsPort ? { ...given, port: 0 } : given
+    return withoutProjectFile(await withClones(options, environment), parsed)
+  }
   if (isTestBroker(given) && !parsed.isGiven('project')) {
     const projectNote = `it ignores ${path}, like every test broker without --project`
     return { ...(await withClones(given, environment)), projectNote }
@@ -187,7 +192,7 @@ function withoutProjectFile(args: StartArguments, parsed: StartFlags): StartArgu
     file: undefined,
     digests: {},
     hasFlags: hasFlags(parsed),
-    options: {},
+    options: args.port === 0 ? { port: 0 } : {},
   }
   const parent = findEnclosingProject()
   if (parent === undefined) return { ...args, project }

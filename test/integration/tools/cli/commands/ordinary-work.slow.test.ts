@@ -94,6 +94,16 @@ t.test('--from HH:MM is a time, and -o is a range of offsets', async (t) => {
   t.strictSame(await run('consume t -e -o 01:02'), ['30'])
 })
 
+t.test('a selection that would silently be empty is refused', async (t) => {
+  const { broker, run } = await start(t)
+  await broker.topic('t').produce({ value: { a: 'x && b=1' } })
+  await t.rejects(run('records t --from 20270107'), /write --from 2027-01-07\./)
+  const filter = (text: string) =>
+    runCommand('records', ['t', '--json', '--filter', text, '-b', broker.bootstrapServers], {})
+  await t.rejects(filter('a=x && b=1'), /repeat the option/)
+  t.match((await filter('a="x && b=1"')).join(), /"offset"/)
+})
+
 t.test('a field that no record has stops export and resend before they write', async (t) => {
   const { broker, run, printed, directory } = await start(t)
   await broker.createTopic('target')

@@ -29,6 +29,7 @@ import { launch, startedOf } from '../../../start/launch.ts'
 import { putBack, setAside } from '../../../start/project-data.ts'
 import { OLD_DATA_VARIABLE } from '../../../start/remembered-ports.ts'
 import { displayPath, welcome } from '../../../start/welcome.ts'
+import { warnAboutOtherAddress } from '../other-address.ts'
 import { type CheckedStart, CONFIRM_FLAG, checkStart, type UpRequest } from './checks.ts'
 import { describeNewDifferences } from './new-differences.ts'
 import { restoreBroker } from './restore.ts'
@@ -80,6 +81,7 @@ export async function up(
   const differences = describeNewDifferences(state)
   if (differences !== undefined) call.notify(`warning: ${differences}`)
   if (oldData !== undefined) report(`the old data is in ${oldData}`)
+  warnAboutOtherAddress(state, call)
   const file = state.project?.file
   const started = {
     ...startedOf(state),
@@ -129,7 +131,8 @@ async function startOrRestore(
 
 /** Lets the commands in subdirectories find a project that has no file. */
 function markWithoutFile(data: string): void {
-  writeMarker(data, { file: null, reported: readMarker(data)?.reported })
+  const { hasFreePort, reported } = readMarker(data) ?? {}
+  writeMarker(data, { file: null, hasFreePort, reported })
 }
 
 /** Describes the edited files, and the data directories that were deleted, as by `git clean`. */
@@ -192,8 +195,9 @@ const summaryOf = (state: BrokerState) => ({
 function reportRunning(
   state: BrokerState,
   reasons: readonly string[],
-  { notify }: CommandContext,
+  call: CommandContext,
 ): CommandOutput {
+  const { notify } = call
   for (const warning of [
     describeHeldTopics(state),
     describeNewDifferences(state),
@@ -201,6 +205,7 @@ function reportRunning(
   ]) {
     if (warning !== undefined) notify(`warning: ${warning}`)
   }
+  warnAboutOtherAddress(state, call)
   if (state.project!.hasFlags || reasons.length > 0) {
     const verb = reasons.length === 0 ? 'may differ' : 'differs'
     const how = reasons.length === 0 ? ',' : ` (${reasons.join(', and ')}), and was not restarted,`
