@@ -55,7 +55,7 @@ func expectPaidOnce(t *testing.T, broker *samsa.Broker) {
 }
 
 func TestAServiceThatStaysUp(t *testing.T) {
-	shared := samsa.Isolated(t, "--profile", "fast")
+	shared := samsa.Isolated(t)
 	shared.Timeout = 30 * time.Second
 	shared.ResetMode = samsa.ResetKeepTopics
 	shared.Topics(Orders, Retries, DeadLetters, Payments)
@@ -76,7 +76,7 @@ func TestAServiceThatStaysUp(t *testing.T) {
 }
 
 func TestShop(t *testing.T) {
-	shared := samsa.Start(t, "--profile", "fast")
+	shared := samsa.Start(t)
 	shared.Timeout = 30 * time.Second
 	shared.Topics(Orders, Retries, DeadLetters, Payments)
 

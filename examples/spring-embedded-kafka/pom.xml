@@ -69,11 +69,6 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <version>3.7.0</version>
-        <configuration>
-          <systemPropertyVariables>
-            <samsa.embedded.profile>fast</samsa.embedded.profile>
-          </systemPropertyVariables>
-        </configuration>
       </plugin>
     </plugins>
   </build>

@@ -12,7 +12,7 @@ from shop.payment_service import GROUP_ID, PaymentService
 def samsa_options():
     """Broker options. The broker is reset to the seed before each test."""
     topics = dict.fromkeys([ORDERS, RETRIES, DEAD_LETTERS, PAYMENTS], {})
-    return {"profile": "fast", "clock": "virtual", "seed": {"topics": topics}}
+    return {"clock": "virtual", "seed": {"topics": topics}}
 
 
 class FakeGateway:

@@ -9,7 +9,7 @@ def samsa_options():
     """The subject already exists, as it would in production."""
     subject = {"compatibility": "BACKWARD", "versions": [{"schema": ORDER}]}
     seed = {"topics": {ORDERS: {}}, "schemas": {f"{ORDERS}-value": subject}}
-    return {"profile": "fast", "schema_registry": True, "seed": seed}
+    return {"schema_registry": True, "seed": seed}
 
 
 @pytest.fixture

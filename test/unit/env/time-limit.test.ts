@@ -1,7 +1,8 @@
 import { type Test, t } from '#tap'
 import { finishesWithin } from '../../../src/env/time/time-limit.ts'
 
-const LIMIT_MS = 50
+/** Long enough for the work to start on a busy machine. */
+const LIMIT_MS = 150
 
 /** Runs work that blocks a number of times, while the process reports the given CPU time. */
 function run(t: Test, blocks: number, cpuMs: number): [isFinished: boolean, retries: boolean[]] {

@@ -37,7 +37,7 @@ import samsa.Samsa;
 class PaymentServiceTest {
   @RegisterExtension
   static final Samsa samsa =
-      new Samsa("--profile", "fast", "--clock", "virtual")
+      new Samsa("--clock", "virtual")
           .topics(Topics.ORDERS, Topics.RETRIES, Topics.DEAD_LETTERS, Topics.PAYMENTS);
 
   private static final Order ORDER = new Order("o-1", 42);
