@@ -100,7 +100,7 @@ export class RecordCopy {
   async #copy(range: CloneRange, firstFile: PartitionFile): Promise<CopiedPartition> {
     let file = firstFile
     let mayLackKeys = false
-    const sourceEnd = await this.source.read(range, {
+    const reading = this.source.read(range, {
       onResponse: async (fetched, end) => {
         await file.add(fetched, end)
         return true
@@ -114,6 +114,7 @@ export class RecordCopy {
         mayLackKeys = true
       },
     })
+    const sourceEnd = await reading.finally(() => file.settle())
     const stored = await file.finish(sourceEnd)
     return { range, stored, recordCount: file.recordCount, sourceEnd, mayLackKeys }
   }

@@ -31,6 +31,8 @@ export class PartitionFile {
   #checksum = 0
   #nextOffset: number
   #timestamp = -1
+  /** The write in flight, which overlaps the next fetch. */
+  #writing: Promise<void> | undefined
   private readonly start: Omit<OffsetRange, 'to'>
   private readonly directory: string
   private readonly name: string
@@ -79,6 +81,7 @@ export class PartitionFile {
   /** Completes the log at an offset, and ends the transactions whose markers follow it. */
   async finish(to: number): Promise<ClonedPartition> {
     const { from } = this.start
+    await this.#writing
     if (from >= to) return { startOffset: to, endOffset: to }
     if (this.#nextOffset < to) {
       // Compaction has left a gap. As Kafka's cleaner does, an empty batch keeps the end offset.
@@ -86,15 +89,29 @@ export class PartitionFile {
     }
     const markers = this.#transactions.markers(to)
     if (markers.length > 0) await this.#write(Buffer.concat(markers))
+    await this.#writing
     const file = { name: this.name, bytes: this.#bytes, crc32c: this.#checksum }
     return { startOffset: from, endOffset: to + markers.length, file }
   }
 
+  /** Waits until nothing is being written, also after a failure. */
+  async settle(): Promise<void> {
+    await this.#writing?.catch(() => {})
+  }
+
   /** Deletes the file, and returns an empty one that starts at a later offset. */
   restartAt(from: number): PartitionFile {
-    if (this.#bytes > 0) removeFile(`${this.directory}/${this.name}`)
     this.listener.onGrowth(-this.#bytes)
-    return new PartitionFile({ ...this.start, from }, this.directory, this.name, this.listener)
+    const next = new PartitionFile(
+      { ...this.start, from },
+      this.directory,
+      this.name,
+      this.listener,
+    )
+    const remove = (): void => removeFile(`${this.directory}/${this.name}`)
+    next.#writing = this.#bytes > 0 ? this.#writing?.then(remove) : this.#writing
+    void next.settle()
+    return next
   }
 
   #checkOrder(batches: Buffer, at: number): void {
@@ -118,6 +135,9 @@ export class PartitionFile {
     this.listener.onGrowth(batches.length)
     this.#bytes += batches.length
     this.#checksum = crc32c(batches, 0, batches.length, this.#checksum)
-    await appendPrivateFile(`${this.directory}/${this.name}`, batches)
+    await this.#writing
+    this.#writing = appendPrivateFile(`${this.directory}/${this.name}`, batches)
+    // The next write reports a failure.
+    void this.settle()
   }
 }
