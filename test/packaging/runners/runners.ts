@@ -50,7 +50,7 @@ export async function createProject(t: Teardown, packages: readonly string[]): P
   const folder = temporaryDirectory(t)
   cpSync('test/packaging/runners/project', folder, { recursive: true })
   writeFileSync(join(folder, 'package.json'), '{ "private": true }')
-  const all = ['vitest', 'jest', 'kafkajs', ...packages].map((name) => `${name}@latest`)
+  const all = ['vitest', 'jest', 'kafkajs', ...packages]
   await installPackages(folder, ['--no-prefer-offline', ...all, await packedTarball()])
   return folder
 }

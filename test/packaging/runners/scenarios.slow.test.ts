@@ -1,12 +1,14 @@
 // @tools npm
 // @timeout 900
 
-import { resolve } from 'node:path'
+import { writeFileSync } from 'node:fs'
+import { join, resolve } from 'node:path'
 import { t } from '#tap'
+import { assertMatch } from '../../support/assert-match.ts'
 import { runWithoutTap } from '../examples/package.ts'
 import { createProject, type Expected, expectResults, RUNNERS, type Runner } from './runners.ts'
 
-const project = await createProject(t, ['@types/node'])
+const project = await createProject(t, ['@types/node', 'typescript5@npm:typescript@5'])
 
 const NO_BROKER = /No broker runs outside a test.*reset: 'keep-topics'/
 
@@ -28,7 +30,7 @@ const COMMON: Expected = {
   'a failing clean-up': /^failed: .*clean-up error/s,
   'a fault before afterEach': 'passed',
   'the order of the clean-up': 'passed',
-  'a test after a failing beforeEach': /^failed: .*hook error.*No client connected/s,
+  'a test after a failing beforeEach': /^failed: .*hook error.*billing: Stable/s,
   'a test before a failing afterEach': /^failed: .*hook error/s,
   'a test with a failing t.after': 'passed',
   'the inner broker has the address': 'passed',
@@ -36,6 +38,8 @@ const COMMON: Expected = {
   'a shared broker after unfinished work': 'passed',
   TLS: 'passed',
   'TLS again': 'passed',
+  'a consumer that is not stopped': 'passed',
+  'its late stop': 'passed',
   'a missing seed': /^failed: .*missing\.yaml/s,
   'a cluster from a project file': 'passed',
   'no trace of TLS': 'passed',
@@ -82,8 +86,8 @@ for (const runner of RUNNERS) {
     const expected = { ...COMMON, ...DIFFERENT[runner] }
     const stderr = await expectResults(t, project, runner, 'all', expected)
     const warnings = stderr.match(/SamsaWarning.*/g) ?? []
-    t.equal(warnings.length, runner === 'vitest' ? 1 : 0, 'warnings', { warnings })
-    for (const warning of warnings) t.match(warning, NO_BROKER)
+    const remaining = /Group forgotten still has a connected member/
+    assertMatch(t, warnings, runner === 'jest' ? [remaining] : [NO_BROKER, remaining])
   })
 
   t.test(`the features of ${runner}`, async (t) => {
@@ -94,5 +98,24 @@ for (const runner of RUNNERS) {
 t.test('the types tell a broker from a cluster', async (t) => {
   const options = ['--noEmit', '--strict', '--module', 'nodenext', '--types', 'node', 'types.mts']
   const result = await runWithoutTap(resolve('node_modules/.bin/tsc'), options, { cwd: project })
+  t.match(result, { code: 0, stdout: /^$/ })
+})
+
+t.test("NestJS's CommonJS projects find the types", async (t) => {
+  writeFileSync(
+    join(project, 'nest.ts'),
+    "import { useBroker } from 'samsa/jest'\nuseBroker().topics()",
+  )
+  const options = [
+    '--noEmit',
+    '--strict',
+    '--skipLibCheck',
+    '--module',
+    'commonjs',
+    '--target',
+    'es2021',
+  ]
+  const args = ['node_modules/typescript5/bin/tsc', ...options, '--types', 'node', 'nest.ts']
+  const result = await runWithoutTap(process.execPath, args, { cwd: project, timeoutMs: 120_000 })
   t.match(result, { code: 0, stdout: /^$/ })
 })

@@ -260,7 +260,7 @@ export function describeSkipped(
     obsolete: `skipped ${records}. Its consumer kept its position when the topic was recreated.`,
     bypassed: `skipped ${list} of this test: it committed a later offset without having fetched them.`,
     abandoned: `may have skipped ${list} of this test: it received them, but lost its position before a commit. ${start}`,
-    unproven: `is positioned after ${records}, and has not committed them. ${start}`,
+    unproven: `is positioned after ${records}, and has not committed them. A consumer with its client id has fetched them, so its handler may have failed. ${start}`,
   }[kind]
   return `Group ${groupId} ${sentences}`
 }

@@ -55,7 +55,6 @@ export interface Circus {
 class JestEvents {
   /** The block to which the latest hook was added. */
   currentBlock!: Block
-  hasSharedBroker = false
   #hasFailedSetUp = false
   /** The hook of {@link afterEach}, which moves behind all others. */
   #lastHook: Hook | undefined
@@ -80,7 +79,7 @@ class JestEvents {
         return
       case 'hook_failure':
         this.#hasFailedSetUp ||= hook?.type === 'beforeAll'
-        return
+        return hook?.type === 'beforeEach' ? running?.endBody(true) : undefined
       case 'test_started':
         return this.#begin(test!)
       case 'test_fn_start':
@@ -104,7 +103,7 @@ class JestEvents {
   async #begin(test: Test): Promise<void> {
     if (test.errors.length === 0) {
       await this.#fixtures.begin(test).catch((error: unknown) => test.errors.push(error))
-    } else if (this.#hasFailedSetUp && !this.hasSharedBroker) {
+    } else if (this.#hasFailedSetUp && this.#fixtures.lacksBrokerInSetUp(test)) {
       addReport(test, NO_BROKER)
     }
   }
@@ -143,7 +142,6 @@ export function connectJest(
   function useBroker(options?: FixtureOptions): object {
     const { handle, beforeAll, afterAll } = fixtures.add(options)
     jest ??= subscribe()
-    events.hasSharedBroker ||= options?.reset !== undefined
     jest.afterAll(afterAll, HOOK_TIMEOUT_MS)
     const block = events.currentBlock
     jest.beforeAll(() => beforeAll((test) => isIn(block, test)), HOOK_TIMEOUT_MS)

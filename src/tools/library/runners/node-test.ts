@@ -1,5 +1,7 @@
+import { printWarning } from '../../../env/logger.ts'
 import type { Brokers } from '../fixture/fixture.ts'
 import { Fixtures, type RunnerExports, throwAll } from '../fixture/fixtures.ts'
+import { NO_BROKER } from '../fixture/handle.ts'
 import type { FixtureOptions } from '../fixture/options.ts'
 
 interface Context {
@@ -23,8 +25,12 @@ export interface NodeTest {
   getTestContext(): Context | undefined
 }
 
+interface Socket {
+  on(event: 'connectionAttemptFailed', listener: (ip: string, port: number) => void): void
+}
+
 /** The function of `node:diagnostics_channel`. */
-export type Subscribe = (channel: string, listener: (message: { type: string }) => void) => void
+export type Subscribe = <Message>(channel: string, listener: (message: Message) => void) => void
 
 const isIn = (outer: Context, inner: Context): boolean =>
   inner.fullName.startsWith(`${outer.fullName} > `)
@@ -74,17 +80,35 @@ export function connectNodeTest(
   }
 
   // The `afterEach` hooks of an inner suite run first, so each suite needs this one ahead of its own.
-  subscribe('tracing:node.test:start', ({ type }) => {
+  subscribe<{ type: string }>('tracing:node.test:start', ({ type }) => {
     if (type === 'suite') runner.afterEach(endBody)
+  })
+
+  // The runner does not show the failure of a `before` hook to other hooks.
+  let refusedConnections = 0
+  subscribe<{ socket: Socket }>('net.client.socket', ({ socket }) => {
+    socket.on('connectionAttemptFailed', (ip, port) => {
+      if (`${ip}:${port}` === fixtures.address.bootstrapServers) refusedConnections++
+    })
   })
 
   function useBroker(options?: FixtureOptions): object {
     const { handle, beforeAll, afterAll } = fixtures.add(options)
     const block = runner.getTestContext()
-    runner.before(() => beforeAll((test) => block === undefined || isIn(block, test)))
-    runner.beforeEach(begin)
+    // It is undefined once a test has begun.
+    let refusedAtStart: number | undefined
+    runner.before(() => {
+      refusedAtStart = refusedConnections
+      return beforeAll((test) => block === undefined || isIn(block, test))
+    })
+    runner.beforeEach((test) => {
+      refusedAtStart = undefined
+      return begin(test)
+    })
     runner.afterEach(endBody)
     runner.after(async () => {
+      const wasRefused = refusedAtStart !== undefined && refusedConnections > refusedAtStart
+      if (wasRefused && options?.reset === undefined) printWarning(NO_BROKER)
       await closeFinished()
       await afterAll()
     })

@@ -87,7 +87,12 @@ function brokerPerTest({ useBroker, test, describe, beforeEach, afterEach }) {
     })
   })
   describe('a failing beforeEach', () => {
-    beforeEach(async () => assert.fail('hook error'))
+    let stop
+    beforeEach(async () => {
+      stop = await startBilling()
+      assert.fail('hook error')
+    })
+    afterEach(() => stop())
     test('a test after a failing beforeEach', async () => {})
   })
   describe('a failing afterEach', () => {
@@ -165,9 +170,22 @@ function cluster({ useBroker, test }) {
 
 function mistakes({ useBroker, test, describe, beforeAll }) {
   describe('beforeAll', () => {
-    const broker = useBroker()
-    beforeAll(() => broker.createTopic('orders'))
+    useBroker()
+    const retry = { retries: 0 }
+    beforeAll(() => new Kafka({ brokers: [importedAddress], retry, logLevel: 0 }).admin().connect())
     test('a broker in beforeAll', async () => {})
+  })
+  describe('a consumer', () => {
+    useBroker()
+    const consumer = kafka.consumer({
+      groupId: 'forgotten',
+      retry: { retries: 0, restartOnFailure: async () => false },
+    })
+    test('a consumer that is not stopped', async () => {
+      await consumer.subscribe({ topic: 'orders' })
+      await consumer.run({ eachMessage: async () => {} })
+    })
+    test('its late stop', () => consumer.disconnect().catch(() => {}))
   })
   describe('a seed', () => {
     useBroker({ seed: 'missing.yaml' })

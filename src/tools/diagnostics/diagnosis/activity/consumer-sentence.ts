@@ -123,7 +123,7 @@ function subscriptionText(join: JoinAttempt | undefined, context: ActivityContex
   if (join?.topics === undefined) return 'unknown topics'
   return join.topics.length > 0
     ? topicsText(join.topics, context)
-    : 'no topics, as with a pattern that matches none or a subscribe() that is not awaited'
+    : 'no topics, as with a pattern that matches none, a subscribe() that is not awaited, or a NestJS client that only emits'
 }
 
 function unfinishedJoin(run: ClientRun, context: ActivityContext): string {
