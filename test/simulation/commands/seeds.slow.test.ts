@@ -76,7 +76,7 @@ t.test('the advice for an incomplete selection works', async (t) => {
     [225, 'export'],
     [234, 'export'],
     [297, 'export'],
-    [422, 'resend'],
+    [503, 'resend'],
   ] as const) {
     t.ok((await simulateCommand(seed)).includes(`an incomplete ${command}`), `seed ${seed}`)
   }

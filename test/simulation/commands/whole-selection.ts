@@ -38,8 +38,11 @@ export function checkOpenTransaction(
   if (!requiresWhole || removal !== undefined) return
   const hasReachedLimit = args.includes(`--max=${records.length}`)
   if (exitCode === 0) {
-    const isWhole = hidden.length === 0 || hasReachedLimit
-    assertInvariant(WHOLE, isWhole, () => `an open transaction hides ${idOf(hidden[0]!.value)}`)
+    // Only a range with an end also needs the records that are not yet committed.
+    const hasEnd = args.some((arg) => arg.startsWith('--until'))
+    const [missing] = hidden.filter(({ outcome }) => hasEnd || outcome === 'plain' || outcome === 'committed')
+    const isWhole = missing === undefined || hasReachedLimit
+    assertInvariant(WHOLE, isWhole, () => `an open transaction hides ${idOf(missing!.value)}`)
   }
   const [report, partition, offset] = OPEN_TRANSACTION.exec(stderr) ?? []
   if (report === undefined) return
