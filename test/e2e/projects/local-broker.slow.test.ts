@@ -3,6 +3,7 @@
 // A developer's broker: its one HTTP server, its remembered ports and its variables.
 import { spawnSync } from 'node:child_process'
 import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { parseEnv } from 'node:util'
 import { Kafka, logLevel } from 'kafkajs'
 import { t } from '#tap'
 import { startBroker } from '../../../src/index.ts'
@@ -86,6 +87,21 @@ t.test("up and env warn if the shell has another worktree's address", async (t) 
   }
   t.match(await machine.run('a', 'up', await json(machine, 'a', 'env')), SILENT)
   t.match(await machine.run('a', 'env', { KAFKA_BOOTSTRAP_SERVERS: 'localhost:1' }), SILENT)
+})
+
+t.test('env --output replaces only its own file, and only on success', async (t) => {
+  await using machine = new Machine(t, { [A]: 'port: 0', 'a/.env': 'DATABASE=x\n' })
+  const read = (name: string): string => readFileSync(machine.path(`a/${name}`), 'utf8')
+  const { addresses } = await json(machine, 'a', 'up')
+  for (const attempt of ['new', 'existing'])
+    t.match(await machine.run('a', 'env --output .env.kafka'), SILENT, attempt)
+  t.match(await machine.run('a', 'env --output .env'), { exitCode: 1, stderr: /also has DATABASE/ })
+  t.equal(read('.env'), 'DATABASE=x\n')
+  machine.write({ [A]: `port: 0\n${ORDERS}` })
+  t.match(await machine.run('a', 'reset'), { exitCode: 0, stderr: /config\.yaml changed, but/ })
+  await machine.run('a', 'down')
+  t.equal((await machine.run('a', 'env --output .env.kafka')).exitCode, 1)
+  t.equal(parseEnv(read('.env.kafka')).KAFKA_BOOTSTRAP_SERVERS, addresses)
 })
 
 t.test('a fixed port is not remembered, and its error names the line', async (t) => {
@@ -193,7 +209,7 @@ t.test(
     await machine.run('a', 'produce orders cake')
     t.match(onTerminal(`${samsa} reset`, '\n'), {
       status: 1,
-      stdout: /records of orders .*\[y\/N\]/,
+      stdout: /the project in .* records of orders .*\[y\/N\]/,
     })
     machine.write({ [A]: `port: 0\n${ORDERS.replace('}]', '}, { value: pie }]')}` })
     await machine.run('a', 'up')

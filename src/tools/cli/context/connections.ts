@@ -82,7 +82,8 @@ export class LazyConnections implements Connections {
     if (!state?.controlUrl) throw noControlApi(target)
     // The API is on the loopback interface, even if the broker listens on another one.
     await this.guard?.checkProject({ ...target, isReached: true })
-    return { url: state.controlUrl, token: option('control-token') ?? state.controlToken }
+    const token = option('control-token') ?? state.controlToken
+    return { url: state.controlUrl, token, broker: state }
   }
 
   async target(given: string | undefined): Promise<Target> {

@@ -1,4 +1,5 @@
 import { API_HEADER, BINARY_TYPE, COMMAND_USER_AGENT } from '../../embedded/control/endpoint.ts'
+import type { BrokerState } from '../discovery/broker-record.ts'
 import type { Environment } from '../parsing/environment.ts'
 import { UsageError } from '../parsing/usage.ts'
 
@@ -21,6 +22,8 @@ export class ControlApiError extends Error {
 export interface ControlEndpoint {
   readonly url: string
   readonly token?: string | undefined
+  /** The local broker, if the command has found it without a URL. */
+  readonly broker?: BrokerState
 }
 
 /** An HTTP client for a broker's control API. The caller names each response's model as `T`. */

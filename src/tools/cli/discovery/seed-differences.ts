@@ -43,6 +43,8 @@ function adviceFor(
   )
   // Clients may have written to a topic that the seed still has.
   const isReload = deleted.some(({ needsRestart }) => needsRestart)
-  const alternative = isReload ? ' (or samsa up --fresh, which sets all data aside instead)' : ''
+  const alternative = isReload
+    ? ' (or samsa up --fresh, which sets all data aside instead, and also works while consumers run)'
+    : ''
   return `To match the seed, run: ${[...lines].join('; ')}${alternative}`
 }

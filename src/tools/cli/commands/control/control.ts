@@ -1,3 +1,4 @@
+import { listed } from '../../../../util/format.ts'
 import { RESET_PREVIEW_PATH } from '../../../embedded/control/endpoint.ts'
 import type {
   ClockModel,
@@ -10,6 +11,9 @@ import type { ResetPreview } from '../../../embedded/control/routes/contents.ts'
 import type { Of } from '../../../http/schema.ts'
 import { type CommandContext, type CommandForm, withOptions } from '../../context/command.ts'
 import { path } from '../../context/control-client.ts'
+import type { BrokerState } from '../../discovery/broker-record.ts'
+import { ownerOf } from '../../discovery/ownership.ts'
+import { changedFiles } from '../../discovery/project-changes.ts'
 import { parseDuration } from '../../parsing/values.ts'
 import { cell, table, timeText } from '../../terminal/table.ts'
 import { seedCommand } from './seed.ts'
@@ -83,7 +87,14 @@ export const testDataCommands: readonly CommandForm[] = [
     },
     run: async (call) => {
       if (call.has('undo')) return resetOutput('undone', await call.api.post('/reset/undo'))
-      if (!call.has('yes')) await requireConsent(call)
+      const { broker } = await call.api.locate()
+      const changed = broker?.project ? changedFiles(broker.project) : []
+      if (changed.length > 0) {
+        call.notify(
+          `warning: ${listed(changed)} changed, but the reset restores the seed with which the broker started. To load the current one, run samsa up, and reset again`,
+        )
+      }
+      if (!call.has('yes')) await requireConsent(call, broker)
       return resetOutput('reset', await call.api.post('/reset'))
     },
   }),
@@ -118,11 +129,16 @@ export const testDataCommands: readonly CommandForm[] = [
 ]
 
 /** @throws Error if a reset would delete a developer's records, and the user at the terminal declines */
-async function requireConsent({ api, confirm }: CommandContext): Promise<void> {
+async function requireConsent(
+  { api, confirm }: CommandContext,
+  broker: BrokerState | undefined,
+): Promise<void> {
   if (confirm === undefined) return
   const { topics } = await api.get<ResetPreview>(RESET_PREVIEW_PATH)
   if (topics.length === 0) return
-  const question = `A reset deletes the records of ${abbreviate(topics)} that are not in the seed. Continue?`
+  const owner = broker && ownerOf(broker)
+  const subject = owner ? `A reset of ${owner.text}` : 'A reset'
+  const question = `${subject} deletes the records of ${abbreviate(topics)} that are not in the seed. Continue?`
   if (!(await confirm(question)))
     throw new Error('the reset was cancelled, and nothing was changed')
 }

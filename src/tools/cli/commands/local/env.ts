@@ -1,3 +1,6 @@
+import { parseEnv } from 'node:util'
+import { namedPathType, readNamedFile, writePrivateFile } from '../../../../env/disk/host-files.ts'
+import { listed } from '../../../../util/format.ts'
 import { type CommandContext, type CommandForm, withOptions } from '../../context/command.ts'
 import { type BrokerState, localAddressOf } from '../../discovery/broker-record.ts'
 import { findProjectBroker } from '../../discovery/local-brokers.ts'
@@ -19,6 +22,7 @@ export const envCommand: CommandForm = withOptions({
       choices: FORMATS,
       help: 'Output format: shell, for sh, bash and zsh, or dotenv, for a .env file (default: shell)',
     },
+    output: { value: 'FILE', help: 'Write a .env file. It stays unchanged if the command fails' },
     'bootstrap-env': {
       value: 'NAME',
       multiple: true,
@@ -28,9 +32,10 @@ export const envCommand: CommandForm = withOptions({
   aliases: { '--format json': '--json' },
   notes: ['To set the variables in this shell, run: eval "$(samsa env)"'],
   run: async (call) => {
-    const format = parseChoice(call, 'format', FORMATS)
+    const output = call.value('output')
+    const format = parseChoice(call, 'format', FORMATS) ?? (output && 'dotenv')
     if (format !== undefined && call.has('json'))
-      throw new UsageError('--format cannot be used with --json')
+      throw new UsageError('--format and --output cannot be used with --json')
     const names = call.values('bootstrap-env').map(checkVariableName)
     const state = await findState(call)
     // The shell's form replaces the variable.
@@ -40,9 +45,24 @@ export const envCommand: CommandForm = withOptions({
       ...Object.fromEntries(names.map((name) => [name, localAddressOf(state)])),
     }
     const json = Object.fromEntries(Object.entries(variables).filter(([, value]) => value !== null))
-    return { json, lines: format === 'dotenv' ? dotenvLines(variables) : shellLines(variables) }
+    const lines = format === 'dotenv' ? dotenvLines(variables) : shellLines(variables)
+    if (output === undefined) return { json, lines }
+    writeVariables(output, lines, Object.keys(variables))
+    return { json, lines: [] }
   },
 })
+
+/** @throws Error if the file has other variables, which would be lost */
+function writeVariables(path: string, lines: readonly string[], names: readonly string[]): void {
+  const existing = namedPathType(path) === 'file' ? readNamedFile(path).toString() : ''
+  const other = Object.keys(parseEnv(existing)).filter((name) => !names.includes(name))
+  if (other.length > 0) {
+    throw new Error(
+      `${path} also has ${listed(other)}, which would be lost. Use a file of its own, such as .env.kafka, or delete this one first`,
+    )
+  }
+  writePrivateFile(path, `${lines.join('\n')}\n`)
+}
 
 function checkVariableName(name: string): string {
   if (/^[A-Za-z_]\w*$/.test(name)) return name
