@@ -69,6 +69,7 @@ export class LazyConnections implements Connections {
   /** @throws NoBrokerError, or Error if the command could change another project's broker */
   async #locateApi(): Promise<ControlEndpoint> {
     const { option, environment } = this
+    if (option('control') === '') throw new UsageError('--control: the URL is empty')
     if (option('control') || this.#hasControlUrl) {
       const url = controlUrl(option('control'), environment)
       const token = resolveControlToken(option('control-token'), environment)

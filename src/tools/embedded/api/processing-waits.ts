@@ -235,9 +235,10 @@ export class ProcessingWaits {
   /** If the named groups read none of the test's input, their own input has yet to come from another group. */
   #busyUpstream(named: readonly Progress[], everyGroup: readonly Progress[]): readonly Doubt[] {
     const { records } = this.options
-    const inputs = new Set(
-      records.ofTest().flatMap((end) => (records.isInput(end) ? end.topic : [])),
-    )
+    const written = records.ofTest()
+    const known = written.filter((end) => records.isInput(end))
+    // A test can also write its input with a Kafka client.
+    const inputs = new Set((known.length > 0 ? known : written).map(({ topic }) => topic))
     const readsInput = (each: Progress): boolean => !consumedTopics([each]).isDisjointFrom(inputs)
     if (named.some(readsInput)) return []
     return everyGroup.filter(readsInput).flatMap((each) => {

@@ -34,7 +34,7 @@ export function checkSingleDocument(
         'the file is a schema, not data; samsa schemas register adds it to the registry'
       throw new ReadingError(problem, [AS_ONE_VALUE])
     }
-    if (isPipedLine(name, text) || isRow(json, field)) return
+    if (isRow(json, field, isPipedLine(name, text))) return
   }
   const readings = arrayReadings(text)
   if (readings.length === 0) return
@@ -50,8 +50,8 @@ export function checkSingleDocument(
 const isPipedLine = (name: string, text: string): boolean =>
   name === '-' && !text.trim().includes('\n')
 
-const isRow = (json: JsonObject, field: string | undefined): boolean =>
-  field === undefined ? isRecord(json) : hasField(json, field)
+const isRow = (json: JsonObject, field: string | undefined, isPiped: boolean): boolean =>
+  field === undefined ? isPiped || isRecord(json) : hasField(json, field)
 
 /** The `$schema` of an event links to its schema, and that of a schema names a dialect. */
 const isSchema = (json: JsonObject): boolean =>

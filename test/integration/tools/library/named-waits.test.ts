@@ -112,6 +112,11 @@ t.test(
     await produce('orders')
     await broker.waitForIdle({ groups: ['mailer'], settleMs: 0 })
     assertMatch(t, await broker.group('mailer').offsets(), [{ offset: 1 }])
+
+    await broker.reset({ keepTopics: true })
+    await producer.send({ topic: 'orders', messages: [{ value: 'from a client' }] })
+    await broker.waitForIdle({ groups: ['mailer'], settleMs: 0 })
+    assertMatch(t, await broker.group('mailer').offsets(), [{ offset: 2 }])
   },
 )
 

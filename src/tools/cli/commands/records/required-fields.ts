@@ -1,5 +1,7 @@
 import { storedModel } from '../../../admin/models.ts'
+import type { OffsetRange } from '../../../cluster-client/consumer/fetched-records.ts'
 import { PartitionScan } from '../../../cluster-client/consumer/partition-scan.ts'
+import { EARLIEST, LATEST, offsetIn } from '../../../cluster-client/list-offsets.ts'
 import { obstacleFinder } from '../../../record-io/display/filter-obstacle.ts'
 import { recordFilter, TypeMismatches } from '../../../record-io/display/record-filter.ts'
 import { withUsageErrors } from '../../parsing/usage.ts'
@@ -14,7 +16,7 @@ const skip = (): 'skip' => 'skip'
  * Reads a topic until it has seen each field that the filters name, usually in its first record. A misspelt field
  * would otherwise select no record or, with `!=`, all of them.
  *
- * @throws UsageError if the ranges have records, and none of them has such a field
+ * @throws UsageError if the ranges have records, and no record of their partitions has such a field
  */
 export async function requireFields(
   selector: RecordSelector,
@@ -34,14 +36,26 @@ export async function requireFields(
   }
   const { brokers, topicId, options } = reader
   const scanOptions = { topicId, isolation: options.isolation, onDamage: skip }
-  for (const range of ranges) {
-    for await (const fetched of new PartitionScan(brokers, range, scanOptions).responses()) {
-      const models = Array.from(fetched.records(), (record) => storedModel(range, ...record))
-      // The first record usually suffices, so the others are not decoded with it.
-      for (const part of [models.slice(0, 1), models.slice(1)]) {
-        if ((await selector.of(range.topic).decode(part)).some(endsSearch)) return
+  const isFoundIn = async (searched: readonly OffsetRange[]): Promise<boolean> => {
+    for (const range of searched) {
+      for await (const fetched of new PartitionScan(brokers, range, scanOptions).responses()) {
+        const models = Array.from(fetched.records(), (record) => storedModel(range, ...record))
+        // The first record usually suffices, so the others are not decoded with it.
+        for (const part of [models.slice(0, 1), models.slice(1)]) {
+          if ((await selector.of(range.topic).decode(part)).some(endsSearch)) return true
+        }
       }
     }
+    return false
   }
+  if ((await isFoundIn(ranges)) || lookups.absentFields.length === 0) return
+  // The range of a periodic job can lack an optional field.
+  const starts = await reader.offsetsAt(EARLIEST)
+  const ends = await reader.offsetsAt(LATEST, options.isolation)
+  const others = ranges.flatMap(({ topic, partition, from, to }) => [
+    { topic, partition, from: offsetIn(starts, topic, partition), to: from },
+    { topic, partition, from: to, to: offsetIn(ends, topic, partition) },
+  ])
+  if (await isFoundIn(others)) return
   withUsageErrors('invalid filter', () => lookups.requireFields())
 }

@@ -127,6 +127,7 @@ t.test('a field that no record has stops export and resend before they write', a
   // The field is only in records that another condition rules out.
   await run('resend letters --to target --filter n=1 --filter error!=invalid')
   t.equal(await broker.topic('target').count(), 1)
+  t.equal((await run('export letters --until 1 --filter error!=invalid')).length, 1, 'a range')
   await broker.createTopic('empty')
   await t.resolves(run(`export empty ${file} --filter error=x`))
   t.equal((await run('consume letters -e --filter eror!=invalid')).length, 3)
@@ -163,6 +164,8 @@ t.test('a single line on stdin is a row, also with a list of objects', async (t)
   const stdinOf = (text: string) => ({ input: () => ReadableStream.from([Buffer.from(text)]) })
   await run('import carts -', stdinOf(`${JSON.stringify(row)}\n`))
   t.equal((await broker.waitForMessages('carts')).at(-1)!.value, JSON.stringify(row))
+  const keyed = run('import carts - --key-field sku', stdinOf(JSON.stringify(row)))
+  await t.rejects(keyed, /one JSON document/)
   const indented = stdinOf(JSON.stringify(row, undefined, 2))
   await t.rejects(run('import carts -', indented), /one JSON document/)
 })
@@ -184,6 +187,7 @@ t.test('an empty path is a usage error in every command', async (t) => {
       if (isPath(arg)) lines.push([...words.split(' '), ...operands.toSpliced(index, 1, '')])
     }
   }
+  await t.rejects(runCommand('reset', ['--control', ''], {}), /--control: the URL is empty/)
   t.ok(lines.length > 20, `${lines.length} paths`)
   for (const line of lines) {
     await t.rejects(parseCommandLine(line), /the path is empty/, line.join(' '))
