@@ -1,6 +1,7 @@
 import { absolutePath } from '../../../../env/disk/absolute-path.ts'
 import { createNewPrivateDirectory, namedPathType } from '../../../../env/disk/host-files.ts'
 import { NodeDisk } from '../../../../env/disk/node-disk.ts'
+import { withFewerCollections } from '../../../../env/process/heap-growth.ts'
 import { exitProcess } from '../../../../env/process/signals.ts'
 import { DEFAULT_MEMORY_BYTES } from '../../../../node/node-properties.ts'
 import { counted, listed, sizeText } from '../../../../util/format.ts'
@@ -54,12 +55,14 @@ async function copy(
   const used = new UsedSchemas()
   const progress = new Progress(call.clock)
   try {
-    return await writeClone(plan, directory, {
-      onBatch: (batches, at, topic) => used.add(batches, at, topic),
-      onProgress: (bytes, total) =>
-        progress.update(`copied ${sizeText(bytes)} of about ${sizeText(total)}`),
-      copySubjects: (note) => registry.copy([...plan.selected.topics.keys()], used, note),
-    })
+    return await withFewerCollections(() =>
+      writeClone(plan, directory, {
+        onBatch: (batches, at, topic) => used.add(batches, at, topic),
+        onProgress: (bytes, total) =>
+          progress.update(`copied ${sizeText(bytes)} of about ${sizeText(total)}`),
+        copySubjects: (note) => registry.copy([...plan.selected.topics.keys()], used, note),
+      }),
+    )
   } finally {
     progress.clear()
   }
