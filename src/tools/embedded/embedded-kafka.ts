@@ -42,6 +42,7 @@ import type {
   WaitOptions,
 } from './api/expectations.ts'
 import { openRegistry } from './api/open-registry.ts'
+import { pendingRetries } from './api/pending-retries.ts'
 import { ProcessingWaits } from './api/processing-waits.ts'
 import type {
   ResetOptions,
@@ -266,8 +267,9 @@ export abstract class EmbeddedKafka implements RunningBrokers {
   }
 
   get #processing(): ProcessingWaits {
-    const { removedMembers, deliveryWatch, checks } = this.#parts.instruments
+    const { removedMembers, deliveryWatch, checks, journal, faults } = this.#parts.instruments
     return new ProcessingWaits({
+      pendingRetries: () => pendingRetries(journal, faults.active, this.pacing.monotonicMs()),
       waiter: this.waiting,
       clock: this.pacing,
       running: () => this.#parts.running,

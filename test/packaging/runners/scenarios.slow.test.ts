@@ -25,7 +25,7 @@ const COMMON: Expected = {
     /^failed: (?!.*TestWarningsError).*own error.*billing: Stable, 1 member.*Faults that never fired/s,
   'a misspelt fault': /^failed: .*never fired/s,
   'a skipped record': /^failed: .*SkippedRecordsError/s,
-  'a short timeout': /^failed: .*waited (6|7)\d\d ms for 1 message.*No client connected/s,
+  'a short timeout': /^failed: .*waited (6|7)\d\d ms for 1 message.*No client has sent/s,
   'a test beyond 5 s': /^failed: .*waited 5100 ms/s,
   'a failing clean-up': /^failed: .*clean-up error/s,
   'a fault before afterEach': 'passed',
@@ -51,7 +51,7 @@ const DIFFERENT: Record<Runner, Expected> = {
   node: {
     'a broker in beforeAll': /^failed/,
     'a test with a failing t.after': /^failed: .*hook error/s,
-    'a short timeout': /^failed: .*timed out.*No client connected.*Pending waits:.*1 message/s,
+    'a short timeout': /^failed: .*timed out.*No client has sent.*Pending waits:.*1 message/s,
   },
 }
 
@@ -62,7 +62,7 @@ const FEATURES: Record<Runner, Expected> = {
     'concurrent c': 'passed',
     'a fixture': 'passed',
     onTestFinished: 'passed',
-    'a soft assertion': /^failed: .*own.*error.*No client connected/s,
+    'a soft assertion': /^failed: .*own.*error.*No client has sent/s,
     'a retry': 'passed',
     'a skipped test': 'skipped',
     'a setup file': 'passed',

@@ -63,6 +63,7 @@ export interface ProcessingWaitsOptions {
   readonly deliveryWatch: DeliveryWatch
   readonly warnings: TestWarnings
   readonly checks: UsageChecks
+  readonly pendingRetries: () => readonly Doubt[]
   /** The pacing clock. */
   readonly clock: Clock
 }
@@ -228,8 +229,12 @@ export class ProcessingWaits {
     }
     const unconsumed = await this.#whyUnconsumed(everyGroup, probe)
     if (unconsumed) return pending(unconsumed, [unconsumed])
-    const doubts = findDoubts(this.options, active, absences)
-    return this.#finish(active, [...doubts, ...this.#busyUpstream(active, everyGroup)], probe)
+    const doubts = [
+      ...findDoubts(this.options, active, absences),
+      ...this.#busyUpstream(active, everyGroup),
+      ...this.options.pendingRetries(),
+    ]
+    return this.#finish(active, doubts, probe)
   }
 
   /** If the named groups read none of the test's input, their own input has yet to come from another group. */

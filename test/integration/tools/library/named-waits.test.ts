@@ -120,6 +120,40 @@ t.test(
   },
 )
 
+t.test('waitForIdle covers the retry of a send that the handler has not awaited', async (t) => {
+  const { broker, consume, produce } = await start(t, true)
+  const retry = { initialRetryTime: 200 }
+  const producer = new Kafka({ ...broker.clients.kafkajs('emitter'), retry }).producer({ retry })
+  await producer.connect()
+  t.teardown(() => producer.disconnect())
+  await producer.send({ topic: 'invoices', messages: [{ value: 'first' }] })
+  await consume('billing', 'orders', {
+    eachMessage: async () => void producer.send({ topic: 'invoices', messages: [{ value: 'a' }] }),
+  })
+  broker.faults.error('Produce', 'NOT_LEADER_OR_FOLLOWER', { topic: 'invoices', times: 1 })
+  await produce('orders')
+  await broker.waitForIdle({ groups: ['billing'] })
+  t.equal(await broker.topic('invoices').count(), 2)
+})
+
+t.test('waitForIdle expects no retry while the fault lasts, or after a final error', async (t) => {
+  const { broker, consume, produce } = await start(t, true)
+  const producer = new Kafka(broker.clients.kafkajs('emitter')).producer({ retry: { retries: 0 } })
+  await producer.connect()
+  t.teardown(() => producer.disconnect())
+  await consume('billing', 'orders')
+  await produce('orders')
+  await broker.waitForIdle({ groups: ['billing'] })
+  for (const [error, times] of [
+    ['INVALID_RECORD', 1],
+    ['NOT_LEADER_OR_FOLLOWER', 9],
+  ] as const) {
+    broker.faults.error('Produce', error, { topic: 'invoices', times })
+    await t.rejects(producer.send({ topic: 'invoices', messages: [{ value: 'a' }] }))
+    await t.resolves(broker.waitForIdle({ groups: ['billing'], ...NOW }), error)
+  }
+})
+
 t.test('a committed offset beyond the end satisfies no wait', async (t) => {
   const { broker, consume, produce } = await start(t)
   const consumer = await consume('billing', 'orders', { autoCommit: false })
