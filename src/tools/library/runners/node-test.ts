@@ -43,16 +43,9 @@ export function connectNodeTest(
 ): RunnerExports {
   const fixtures: Fixtures<TestContext> = new Fixtures({
     onStart,
-    callingTest: () => ownerOf(runner.getTestContext()),
+    callingTest: () => ownerOf(runner.getTestContext(), fixtures),
   })
   const ended = new WeakSet<TestContext>()
-
-  /** Returns the running test whose brokers a test or a subtest uses. */
-  function ownerOf(context: Context | undefined): TestContext | undefined {
-    if (context === undefined) return undefined
-    const tests = [...fixtures.running.keys()]
-    return tests.find((test) => test === context) ?? tests.find((test) => isIn(test, context))
-  }
 
   /** Closes the brokers of finished tests. The runner skips a test's remaining hooks after one has failed. */
   async function closeFinished(): Promise<void> {
@@ -63,7 +56,7 @@ export function connectNodeTest(
 
   async function begin(test: TestContext): Promise<void> {
     await closeFinished()
-    if (ownerOf(test) === undefined) await fixtures.begin(test)
+    if (ownerOf(test, fixtures) === undefined) await fixtures.begin(test)
   }
 
   async function endBody(test: TestContext): Promise<void> {
@@ -85,12 +78,7 @@ export function connectNodeTest(
   })
 
   // The runner does not show the failure of a `before` hook to other hooks.
-  let refusedConnections = 0
-  subscribe<{ socket: Socket }>('net.client.socket', ({ socket }) => {
-    socket.on('connectionAttemptFailed', (ip, port) => {
-      if (`${ip}:${port}` === fixtures.address.bootstrapServers) refusedConnections++
-    })
-  })
+  const refused = countRefusedConnections(subscribe, fixtures.address.bootstrapServers)
 
   function useBroker(options?: FixtureOptions): object {
     const { handle, beforeAll, afterAll } = fixtures.add(options)
@@ -98,7 +86,7 @@ export function connectNodeTest(
     // It is undefined once a test has begun.
     let refusedAtStart: number | undefined
     runner.before(() => {
-      refusedAtStart = refusedConnections
+      refusedAtStart = refused.count
       return beforeAll((test) => block === undefined || isIn(block, test))
     })
     runner.beforeEach((test) => {
@@ -107,7 +95,7 @@ export function connectNodeTest(
     })
     runner.afterEach(endBody)
     runner.after(async () => {
-      const wasRefused = refusedAtStart !== undefined && refusedConnections > refusedAtStart
+      const wasRefused = refusedAtStart !== undefined && refused.count > refusedAtStart
       if (wasRefused && options?.reset === undefined) printWarning(NO_BROKER)
       await closeFinished()
       await afterAll()
@@ -116,6 +104,30 @@ export function connectNodeTest(
   }
 
   return { bootstrapServers: fixtures.address.bootstrapServers, useBroker }
+}
+
+/** Returns the running test whose brokers a test or a subtest uses. */
+function ownerOf(
+  context: Context | undefined,
+  { running }: Fixtures<TestContext>,
+): TestContext | undefined {
+  if (context === undefined) return undefined
+  const tests = [...running.keys()]
+  return tests.find((test) => test === context) ?? tests.find((test) => isIn(test, context))
+}
+
+/** Counts the attempts of this process to connect to an address at which no broker runs. */
+function countRefusedConnections(
+  subscribe: Subscribe,
+  address: string,
+): { readonly count: number } {
+  const refused = { count: 0 }
+  subscribe<{ socket: Socket }>('net.client.socket', ({ socket }) => {
+    socket.on('connectionAttemptFailed', (ip, port) => {
+      if (`${ip}:${port}` === address) refused.count++
+    })
+  })
+  return refused
 }
 
 /** Appends the report to the test's error, which the summary of the failures prints. A timeout has no such error. */
