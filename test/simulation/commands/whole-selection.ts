@@ -40,7 +40,9 @@ export function checkOpenTransaction(
   if (exitCode === 0) {
     // Only a range with an end also needs the records that are not yet committed.
     const hasEnd = args.some((arg) => arg.startsWith('--until'))
-    const [missing] = hidden.filter(({ outcome }) => hasEnd || outcome === 'plain' || outcome === 'committed')
+    const [missing] = hidden.filter(
+      ({ outcome }) => hasEnd || outcome === 'plain' || outcome === 'committed',
+    )
     const isWhole = missing === undefined || hasReachedLimit
     assertInvariant(WHOLE, isWhole, () => `an open transaction hides ${idOf(missing!.value)}`)
   }
