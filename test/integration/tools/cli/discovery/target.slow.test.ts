@@ -37,7 +37,7 @@ const EXPECTED: readonly (readonly [Pattern, string])[] = [
   [{ own: RUNNING }, ADDRESSES.own],
   [{ file: ['missing'] }, ADDRESSES.default],
   [{ file: ['fixed port'] }, ADDRESSES.filePort],
-  [{ file: ['free port'] }, 'Error'],
+  [{ file: ['free port'] }, 'NoBrokerError'],
   [{ file: ['invalid'] }, 'TypeError'],
 ]
 
