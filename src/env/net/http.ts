@@ -30,6 +30,8 @@ export interface HttpResponse {
   readonly status: number
   readonly headers: Readonly<Record<string, string>>
   readonly body: string | Buffer
+  /** Replaces `body`. Each chunk is generated when the client has read the previous ones, and an error closes the connection. */
+  readonly chunks?: AsyncIterable<string>
 }
 
 /** Handles HTTP requests. Its methods never throw or reject. */

@@ -1,5 +1,6 @@
 import type { IncomingMessage, Server, ServerResponse } from 'node:http'
 import { type AddressInfo, createServer, type Socket, type Server as TcpServer } from 'node:net'
+import { pipeline } from 'node:stream'
 import type { TLSSocket } from 'node:tls'
 import { isPromise } from '../../util/is-promise.ts'
 import { RUNTIME } from '../process/runtime.ts'
@@ -271,8 +272,14 @@ function headersOf({ rawHeaders }: IncomingMessage): HttpRequest['headers'] {
   return headers
 }
 
-function send(response: ServerResponse, { status, headers, body }: HttpResponse): void {
+function send(response: ServerResponse, { status, headers, body, chunks }: HttpResponse): void {
   if (response.destroyed || response.headersSent) return
+  if (chunks !== undefined) {
+    response.writeHead(status, headers)
+    // A failure closes the connection, which the client sees as an incomplete response.
+    pipeline(chunks, response, () => {})
+    return
+  }
   const length = status === NO_CONTENT ? {} : { 'content-length': Buffer.byteLength(body) }
   response.writeHead(status, { ...headers, ...length })
   response.end(body)

@@ -11,7 +11,9 @@ export function toJsonValue(value: unknown): unknown {
     return { base64: Buffer.from(value.buffer, value.byteOffset, value.length).toString('base64') }
   }
   if (Array.isArray(value)) return value.map(toJsonValue)
-  return Object.fromEntries(Object.entries(value).map(([name, each]) => [name, toJsonValue(each)]))
+  const copy: Record<string, unknown> = { ...value }
+  for (const name of Object.keys(copy)) copy[name] = toJsonValue(copy[name])
+  return copy
 }
 
 /** Returns the bytes in Base64 if `text` does not represent them exactly, as with invalid UTF-8. */

@@ -1,4 +1,5 @@
 import type { JsonSchema, Of, Schema } from './schema.ts'
+import type { StreamedJson } from './streamed-json.ts'
 
 export type Method = 'GET' | 'POST' | 'PUT' | 'DELETE'
 
@@ -44,7 +45,7 @@ export interface RouteOptions<C, Q extends QuerySchemas, B, A> {
   readonly binaryType?: string
   /** The schema of the JSON response (default: any JSON), or the media type of a text or binary one. */
   readonly responseSchema?: Schema<A> | { readonly mediaType: string }
-  readonly handle: (call: Call<C, Query<Q>, B>) => A | Promise<A>
+  readonly handle: (call: Call<C, Query<Q>, B>) => A | Promise<A | StreamedJson>
 }
 
 /** An API operation. The same definition drives dispatch, validation and the OpenAPI document. */

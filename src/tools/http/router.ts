@@ -17,6 +17,7 @@ import { badRequest, HttpError, notFound, tooLarge } from './http-error.ts'
 import { matches, parametersOf, splitPath } from './matching.ts'
 import type { Call, Method, Route } from './route.ts'
 import { queryValue, validate, validationError } from './schema.ts'
+import { StreamedJson } from './streamed-json.ts'
 
 export const JSON_TYPE = 'application/json'
 const COMMON_HEADERS = {
@@ -96,7 +97,12 @@ export class Router<C> implements HttpHandler {
         mediaType: mediaTypeOf(request),
         onAbandoned: (listener) => request.onAbandoned(listener),
       }
-      return this.#withCommonHeaders(successResponse(route, await route.handle(call)))
+      const result = await route.handle(call)
+      return this.#withCommonHeaders(
+        result instanceof StreamedJson
+          ? { ...response(200, JSON_TYPE, ''), chunks: this.#chunksOf(result) }
+          : successResponse(route, result),
+      )
     } catch (error) {
       return this.#errorResponse(error)
     }
@@ -123,6 +129,15 @@ export class Router<C> implements HttpHandler {
     if (route === undefined)
       throw new MethodNotAllowed(path, [...new Set(candidates.map((r) => r.method))])
     return { route, params: parametersOf(route, parts), query }
+  }
+
+  async *#chunksOf(json: StreamedJson): AsyncGenerator<string> {
+    try {
+      yield* json.chunks()
+    } catch (error) {
+      this.options.logger.error({ err: error }, 'Unexpected error while sending an HTTP response')
+      throw error
+    }
   }
 
   #errorResponse(error: unknown): HttpResponse {

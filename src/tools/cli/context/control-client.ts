@@ -40,6 +40,17 @@ export class ControlClient {
     return this.#request('GET', `${path}${queryText(query)}`)
   }
 
+  /** Like {@link get}, but yields the text of the response as it arrives. @throws ControlApiError */
+  async *stream(path: string, query: Readonly<Record<string, unknown>>): AsyncGenerator<string> {
+    const response = await this.#send('GET', `${path}${queryText(query)}`)
+    try {
+      yield* response.body!.pipeThrough(new TextDecoderStream())
+    } catch (cause) {
+      const message = `the control API at ${new URL(response.url).origin} closed the connection before the end of its response`
+      throw new ControlApiError(message, undefined, { cause })
+    }
+  }
+
   post<T>(path: string, body?: unknown): Promise<T> {
     return this.#request('POST', path, body)
   }
@@ -63,7 +74,21 @@ export class ControlClient {
   }
 
   /** @throws ControlApiError */
-  async #request(method: string, path: string, body?: unknown, mediaType = 'application/json') {
+  async #request(method: string, path: string, body?: unknown, mediaType?: string) {
+    const response = await this.#send(method, path, body, mediaType)
+    if (response.headers.get('content-type') === BINARY_TYPE)
+      return Buffer.from(await response.arrayBuffer())
+    const text = await response.text()
+    return isJson(response) ? JSON.parse(text) : text
+  }
+
+  /** Returns a successful response, whose body has not been read. @throws ControlApiError */
+  async #send(
+    method: string,
+    path: string,
+    body?: unknown,
+    mediaType = 'application/json',
+  ): Promise<Response> {
     const { url, token } = await this.locate()
     const response = await this.#fetch({ url, token }, path, {
       method,
@@ -73,8 +98,7 @@ export class ControlClient {
       },
       ...(body === undefined ? {} : { body: body instanceof Buffer ? body : JSON.stringify(body) }),
     })
-    const type = response.headers.get('content-type') ?? ''
-    if (response.ok && type === BINARY_TYPE) return Buffer.from(await response.arrayBuffer())
+    if (response.ok && response.headers.has(API_HEADER)) return response
     const text = await response.text()
     if (response.status === 401 && !response.headers.has(API_HEADER)) {
       const advice = "pass the one from its console's URL with --control-token"
@@ -84,13 +108,10 @@ export class ControlClient {
       const problem = `the server at ${url} is not a samsa control API`
       throw new ControlApiError(`${problem} (status ${response.status})`, undefined)
     }
-    if (!type.startsWith('application/json')) {
-      if (response.ok) return text
+    if (!isJson(response)) {
       throw new ControlApiError(`${url} returned status ${response.status}`, undefined)
     }
-    const json = JSON.parse(text)
-    if (response.ok) return json
-    const { message, code, advice } = json.error
+    const { message, code, advice } = JSON.parse(text).error
     throw Object.assign(new ControlApiError(message, code), { advice })
   }
 
@@ -114,6 +135,9 @@ export class ControlClient {
     }
   }
 }
+
+const isJson = ({ headers }: Response): boolean =>
+  headers.get('content-type')?.startsWith('application/json') === true
 
 /** Tests whether the command line or the environment specifies a control API. */
 export const hasControlUrl = (text: string | undefined, environment: Environment): boolean =>

@@ -3,7 +3,7 @@ import type { Of } from '../../../http/schema.ts'
 import { type CommandContext, type CommandForm, withOptions } from '../../context/command.ts'
 import { hasControlUrl } from '../../context/control-client.ts'
 import { tableWithNotes, timeText } from '../../terminal/table.ts'
-import { escapeControls } from '../../terminal/terminal.ts'
+import { escapeControls, escapeJson } from '../../terminal/terminal.ts'
 import { showsTable } from '../common/common-options.ts'
 
 const DEFAULT_MAX_ENTRIES = 1000
@@ -27,21 +27,28 @@ export const journalCommands: readonly CommandForm[] = [
       const { api, value, integer, notify } = call
       const max =
         integer('num') ?? (showsTable(call) ? DEFAULT_MAX_ENTRIES : Number.MAX_SAFE_INTEGER)
-      const json = await api.get<Of<typeof Entries>>('/journal', {
+      const query = {
         api: value('api'),
         clientId: value('client'),
         error: value('error'),
         after: integer('after'),
         max,
-        bodies: call.has('json') ? undefined : 'false',
+      }
+      const { entries, truncated } = await api.get<Of<typeof Entries>>('/journal', {
+        ...query,
+        bodies: false,
       })
-      if (json.truncated && json.entries.length < max) {
+      if (truncated && entries.length < max) {
         notify('the journal is full and has evicted older entries')
-      } else if (json.truncated && !call.isGiven('num')) {
+      } else if (truncated && !call.isGiven('num')) {
         notify(`the output has only the last ${max} entries; use --num N for more`)
       }
-      if (json.entries.length === 0) explainEmptyResult(call)
-      return { json, lines: journalTable(json.entries) }
+      if (entries.length === 0) explainEmptyResult(call)
+      if (!call.has('json')) return { json: undefined, lines: journalTable(entries) }
+      // With their bodies, the entries can exceed the memory.
+      for await (const text of api.stream('/journal', query)) await call.write(escapeJson(text))
+      await call.write('\n')
+      return { json: undefined, lines: [] }
     },
   }),
   {

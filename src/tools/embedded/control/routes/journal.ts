@@ -13,10 +13,13 @@ import { withBadRequestErrors } from '../../../http/http-error.ts'
 import { toJsonValue } from '../../../http/json.ts'
 import { type Route, route } from '../../../http/route.ts'
 import { either, flag, integer, matching, oneOf, text } from '../../../http/schema.ts'
+import { StreamedJson } from '../../../http/streamed-json.ts'
 import type { ControlContext } from '../context.ts'
 import { Entries, type Entry, Warnings } from '../models.ts'
 
 const DEFAULT_MAX_ENTRIES = 1000
+/** The maximum wire size of a request and its response whose bodies a timeout includes. */
+const MAX_OBSERVED_BYTES = 16 * 1024
 
 export const journalFilter = {
   api: either(
@@ -57,10 +60,11 @@ export const journalRoutes = (): readonly Route<ControlContext>[] => [
         (isAll ? broker.journal : journal).entries(filter as JournalFilter),
       )
       const selected = isAll ? found : found.slice(-(max ?? DEFAULT_MAX_ENTRIES))
-      const entries = selected.map(bodies ? entryModel : summaryModel)
+      const entries = selected.values().map(bodies ? entryModel : summaryModel)
       const truncated =
-        entries.length < found.length || journal.hasEvicted(filter.api, filter.after ?? 0)
-      return { entries, lastNumber: journal.lastNumber, ...(truncated && { truncated }) }
+        selected.length < found.length || journal.hasEvicted(filter.api, filter.after ?? 0)
+      const { lastNumber } = journal
+      return new StreamedJson('entries', entries, { lastNumber, ...(truncated && { truncated }) })
     },
   }),
   route({
@@ -97,6 +101,12 @@ export function entryModel(entry: JournalEntry): Entry {
     request: toJsonValue(request) as Entry['request'],
     response: response === undefined ? null : (toJsonValue(response) as Entry['response']),
   }
+}
+
+/** Converts one of the entries that a wait lists when it times out. */
+export function observedEntryModel(entry: JournalEntry): Entry {
+  const isSmall = entry.requestBytes + entry.responseBytes <= MAX_OBSERVED_BYTES
+  return isSmall ? entryModel(entry) : summaryModel(entry)
 }
 
 /** Omits the bodies, which as JSON are many times larger than their frames. */

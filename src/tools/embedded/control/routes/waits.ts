@@ -26,7 +26,7 @@ import {
   shareRecordQuery,
 } from '../models.ts'
 import { stringifyRecords } from '../records-json.ts'
-import { entryModel, journalFilter } from './journal.ts'
+import { entryModel, journalFilter, observedEntryModel } from './journal.ts'
 import { recordQuery } from './topics.ts'
 
 /** Node's fetch and other HTTP clients time out after five minutes. */
@@ -217,7 +217,7 @@ export const waitRoutes = (): readonly Route<ControlContext>[] => [
       const isMatch = await withBadRequestErrors(() => entryMatcher(filter))
       const options = withDisconnectSignal(call, { timeoutMs, after })
       const waiting = call.context.broker.waitForRequest(filter.api, isMatch, options)
-      return entryModel(await withTimeoutResponse(waiting, entryModel))
+      return entryModel(await withTimeoutResponse(waiting, observedEntryModel))
     },
   }),
 ]
