@@ -1,27 +1,21 @@
 import type { Clock } from '../../../env/time/clock.ts'
 import { ErrorCode, KafkaError } from '../../../protocol/errors.ts'
-import { isControl, type SkipRecord } from '../../../protocol/records/index.ts'
 import { contentBytes } from '../../../protocol/records/record.ts'
 import type { Brokers } from '../../cluster-client/brokers.ts'
-import { isInRange } from '../../cluster-client/consumer/time-range.ts'
-import type { FindObstacle } from '../../record-io/display/filter-obstacle.ts'
 import type { MessageRow, StoredRecord } from '../../record-io/display/message-row.ts'
-import type {
-  DecodedParts,
-  RecordData,
-  RecordFilter,
-} from '../../record-io/display/record-filter.ts'
+import type { DecodedParts } from '../../record-io/display/record-filter.ts'
 import type { RecordMatch } from '../../record-io/display/record-matches.ts'
 import {
   summarizeUntested,
   type UntestedRecord,
   type UntestedRecords,
 } from '../../record-io/display/untested-records.ts'
+import { FilteredReader, lackingKeysWarning, type RecordCriteria } from './filtered-reader.ts'
 import { mergeByTime } from './merge-by-time.ts'
-import type { PartitionReader, ReadPart } from './partition-reader.ts'
+import type { PartitionReader } from './partition-reader.ts'
 import { type Limits, type Offsets, offsetsOf, type Position, readable } from './positions.ts'
 
-export interface PageQuery extends Limits {
+export interface PageQuery extends Limits, RecordCriteria {
   readonly topic: string
   /** Partitions to read. */
   readonly partitions: readonly number[]
@@ -30,20 +24,6 @@ export interface PageQuery extends Limits {
   readonly direction: 'before' | 'after'
   /** Maximum number of records. */
   readonly max: number
-  readonly filter?: RecordFilter | undefined
-  readonly findObstacle?: FindObstacle
-  /** Rules out most records that the filter would, before they are decoded. Each read needs its own. */
-  readonly createSkipper?: (() => SkipRecord) | undefined
-  /** The only records to include, by partition. */
-  readonly only?: ReadonlyMap<number, ReadonlySet<number>> | undefined
-  /** Decodes keys and values for the filter and the columns. */
-  readonly decode?:
-    | ((records: readonly RecordData[]) => Promise<readonly DecodedParts[]>)
-    | undefined
-  /** Tests whether a record needs no decoding. */
-  readonly isPlain?: (record: RecordData) => boolean
-  /** Whether to include transaction markers. */
-  readonly withControl?: boolean | undefined
 }
 
 /** The fields that paging needs from each record. */
@@ -99,9 +79,6 @@ const MAX_CONCURRENT_READS = 8
 /** Maximum offsets and bytes per step when reading backwards. */
 const MAX_STEP = 50_000
 const MAX_STEP_BYTES = 4 * 1024 * 1024
-/** Maximum records and bytes that are decoded and filtered together. */
-const MAX_CHUNK_RECORDS = 1000
-const MAX_CHUNK_BYTES = 1024 * 1024
 /** A page ends with the record that reaches this size after decompression. */
 const MAX_PAGE_BYTES = 16 * 1024 * 1024
 /** Page size when counting records backwards. */
@@ -152,25 +129,21 @@ export async function messagePage<R extends Row>(
     parts.reduce((all, each) => all + count(each), 0)
   const untested = parts.flatMap((part) => part.untested)
   const warnings = readers.flatMap(({ warning }) => warning ?? [])
-  if (parts.some((part) => part.lacksListedRecord)) {
-    warnings.push(
-      `The result lacks keys of ${query.topic}, because their records have been removed since the latest values were found, as by compaction. Select Refresh`,
-    )
-  }
+  if (parts.some((part) => part.lacksListedRecord)) warnings.push(lackingKeysWarning(query.topic))
   return {
     rows: taken.map(({ row }) => row()),
     before: query.direction === 'after' ? from : to,
     after: query.direction === 'after' ? to : from,
     starts: Object.fromEntries(readers.map(({ partition, bounds }) => [partition, bounds.start])),
     ends: Object.fromEntries(readers.map(({ partition, bounds }) => [partition, bounds.end])),
-    looked: { records: sum((part) => part.records), bytes: sum((part) => part.bytes) },
+    looked: { records: sum((part) => part.filtered.records), bytes: sum((part) => part.bytes) },
     ...(untested.length > 0 && { untested: summarizeUntested(untested) }),
     ...(warnings.length > 0 && { warnings }),
   }
 }
 
-/** @throws KafkaError if a page lacks one of the selected partitions */
-export function requireLeaders({ topic, partitions }: PageQuery, { ends }: MessagePage<Row>): void {
+/** @throws KafkaError if the end offsets lack one of the selected partitions */
+export function requireLeaders({ topic, partitions }: PageQuery, ends: Offsets): void {
   const offline = partitions.find((each) => ends[each] === undefined)
   if (offline === undefined) return
   throw new KafkaError(ErrorCode.LEADER_NOT_AVAILABLE, `${topic}-${offline} has no leader`)
@@ -212,16 +185,12 @@ interface Candidate<R> extends Row {
 /** Collects one partition's candidate rows for a page. */
 class PartitionScan<R extends Row> {
   rows: Candidate<R>[] = []
-  records = 0
   bytes = 0
   /** The offset that the scan has reached. */
   #reached: number
   /** The nearest row that did not fit in the page. */
   #left: Candidate<R> | undefined
-  /** By offset, because a range can be scanned twice. */
-  readonly #untested = new Map<number, UntestedRecord>()
-  /** The offsets of `only` at which the scan has found a record. */
-  readonly #found = new Set<number>()
+  readonly filtered: FilteredReader
   readonly reader: PartitionReader
   private readonly from: number
   private readonly max: number
@@ -238,6 +207,7 @@ class PartitionScan<R extends Row> {
     isOver: (bytes: number) => boolean,
   ) {
     this.reader = reader
+    this.filtered = new FilteredReader(reader, query)
     this.from = from
     this.max = max
     this.query = query
@@ -260,30 +230,30 @@ class PartitionScan<R extends Row> {
   /** Excludes the records that the next page scans again. */
   get untested(): UntestedRecord[] {
     const isForward = this.query.direction === 'after'
-    return [...this.#untested.values()].filter(({ offset }) =>
+    return this.filtered.untested.filter(({ offset }) =>
       isForward ? offset < this.resumeOffset : offset >= this.resumeOffset,
     )
   }
 
   /** Whether an offset of `only` has no record, among those that the page covers or the log no longer has. */
   get lacksListedRecord(): boolean {
-    const { partition, bounds } = this.reader
     const from = Math.min(this.from, this.resumeOffset)
     const to = Math.max(this.from, this.resumeOffset)
-    for (const offset of this.query.only?.get(partition) ?? []) {
-      if (offset < bounds.start || offset >= bounds.end) return true
-      if (from <= offset && offset < to && !this.#found.has(offset)) return true
-    }
-    return false
+    return this.filtered.lacksListedRecord(from, to)
   }
 
   async readForward(share: number): Promise<this> {
     const { max } = this
     const { end } = this.reader.bounds
-    const { reached, bytes } = await this.#scan(this.from, end, share, (stored, decoded) => {
-      if (stored !== undefined) this.rows.push(this.#candidate(stored, decoded))
-      return this.rows.length < max && !this.isOver(0)
-    })
+    const { reached, bytes } = await this.filtered.read(
+      this.from,
+      end,
+      share,
+      (stored, decoded) => {
+        if (stored !== undefined) this.rows.push(this.#candidate(stored, decoded))
+        return this.rows.length < max && !this.isOver(0)
+      },
+    )
     this.#reached = reached
     this.bytes = bytes
     return this
@@ -301,7 +271,7 @@ class PartitionScan<R extends Row> {
       const from = Math.max(start, this.#reached - step)
       const rows: Candidate<R>[] = []
       const maxBytes = step === 1 ? Number.POSITIVE_INFINITY : Math.min(share, MAX_STEP_BYTES)
-      const part = await this.#scan(from, this.#reached, maxBytes, (stored, decoded) => {
+      const part = await this.filtered.read(from, this.#reached, maxBytes, (stored, decoded) => {
         if (stored === undefined) return true
         rows.push(this.#candidate(stored, decoded))
         if (rows.length > max - this.rows.length) rows.shift()
@@ -327,64 +297,6 @@ class PartitionScan<R extends Row> {
     this.#left = row
   }
 
-  /**
-   * Reads a range like {@link PartitionReader.read}. With `decode`, records are decoded in chunks first.
-   *
-   * @param visit receives undefined for a record that is not wanted
-   */
-  async #scan(
-    from: number,
-    to: number,
-    maxBytes: number,
-    visit: (wanted: StoredRecord | undefined, decoded?: DecodedParts) => boolean,
-  ): Promise<ReadPart> {
-    const { decode, isPlain } = this.query
-    const skips = this.#skipper()
-    const offer = (stored: StoredRecord, decoded?: DecodedParts): boolean => {
-      this.records++
-      return visit(this.#isWanted(stored, decoded) ? stored : undefined, decoded)
-    }
-    if (decode === undefined) return this.reader.read(from, to, maxBytes, offer, skips)
-    const chunk: StoredRecord[] = []
-    let chunkBytes = 0
-    let last: StoredRecord | undefined
-    const flush = async (): Promise<boolean> => {
-      const records = chunk.splice(0)
-      chunkBytes = 0
-      const decoded = await decode(records.map(({ record }) => record))
-      last ??= records.find((stored, i) => !offer(stored, decoded[i]))
-      return last === undefined
-    }
-    const collect = (stored: StoredRecord): boolean | Promise<boolean> => {
-      if (chunk.length === 0 && isPlain?.(stored.record)) return offer(stored)
-      chunkBytes += (stored.record.key?.length ?? 0) + (stored.record.value?.length ?? 0)
-      return (chunk.push(stored) < MAX_CHUNK_RECORDS && chunkBytes < MAX_CHUNK_BYTES) || flush()
-    }
-    const part = await this.reader.read(from, to, maxBytes, collect, skips)
-    await flush()
-    return last === undefined ? part : { ...part, reached: last.record.offset + 1 }
-  }
-
-  #skipper(): SkipRecord | undefined {
-    const { only, createSkipper } = this.query
-    if (only === undefined && createSkipper === undefined) return undefined
-    const skips = createSkipper?.()
-    return (span) => {
-      if (this.#isListed(span.offset) && !skips?.(span)) return false
-      if (isInRange(this.reader.times, span.timestamp)) this.records++
-      return true
-    }
-  }
-
-  /** Tests a record's offset, and notes that it exists. */
-  #isListed(offset: number): boolean {
-    const { only } = this.query
-    if (only === undefined) return true
-    if (!only.get(this.reader.partition)?.has(offset)) return false
-    this.#found.add(offset)
-    return true
-  }
-
   #candidate(stored: StoredRecord, decoded?: DecodedParts): Candidate<R> {
     const { offset, timestamp: timestampMs } = stored.record
     const bytes = contentBytes(stored.record)
@@ -395,18 +307,6 @@ class PartitionScan<R extends Row> {
     // Convert now: a few lazy matches would retain the buffers of all scanned records.
     const row = this.rowOf(stored, decoded)
     return { offset, timestampMs, bytes, row: () => row }
-  }
-
-  #isWanted({ partition, batch, at, record }: StoredRecord, decoded?: DecodedParts): boolean {
-    const { withControl = false, filter, findObstacle } = this.query
-    if (!this.#isListed(record.offset)) return false
-    if (isControl(batch, at)) return withControl && filter === undefined
-    if (filter === undefined) return true
-    const isMatch = filter(record, decoded)
-    const problem = decoded && findObstacle?.(record, decoded, isMatch)
-    const { offset } = record
-    if (problem !== undefined) this.#untested.set(offset, { partition, offset, problem, isMatch })
-    return isMatch
   }
 }
 

@@ -19,9 +19,11 @@ import type { Brokers } from '../../cluster-client/brokers.ts'
 import {
   damageError,
   type FetchedBatch,
+  type OffsetRange,
   type OnDamage,
 } from '../../cluster-client/consumer/fetched-records.ts'
 import { PartitionScan } from '../../cluster-client/consumer/partition-scan.ts'
+import type { ReadAhead } from '../../cluster-client/consumer/read-ahead.ts'
 import {
   isInRange,
   mayBeInRange,
@@ -72,6 +74,8 @@ export class ReaderQueue {
 export class PartitionReader {
   /** Set when a read has skipped records. */
   warning: string | undefined
+  /** Has the first responses for a {@link committedRange} that is read next. */
+  readAhead: ReadAhead | undefined
   #markers: Promise<readonly Marker[]> | undefined
   #sliceEndMs = monotonicMs() + SLICE_MS
   private readonly brokers: Brokers
@@ -144,6 +148,12 @@ export class PartitionReader {
     return { reached: to, bytes }
   }
 
+  /** Returns the part of a range that is read with `read_committed`. */
+  committedRange(from: number, to: number): OffsetRange {
+    const { topic, partition, bounds } = this
+    return { topic, partition, from, to: Math.min(to, bounds.stable) }
+  }
+
   async #endSlice(): Promise<void> {
     await this.queue.wait()
     this.#sliceEndMs = monotonicMs() + SLICE_MS
@@ -173,19 +183,23 @@ export class PartitionReader {
     }
     let offset = from
     for (const isolation of ['read_committed', 'read_uncommitted'] as const) {
-      const end = isolation === 'read_committed' ? Math.min(to, this.bounds.stable) : to
-      const options = { isolation, maxFetchBytes: MAX_FETCH_BYTES, onDamage: skipOldFormat }
-      const scan = new PartitionScan(
-        this.brokers,
-        { topic, partition, from: offset, to: end },
-        options,
-      )
+      const range =
+        isolation === 'read_committed'
+          ? this.committedRange(from, to)
+          : { topic, partition, from: offset, to }
+      const scan = new PartitionScan(this.brokers, range, {
+        isolation,
+        maxFetchBytes: MAX_FETCH_BYTES,
+        onDamage: skipOldFormat,
+        prefetched:
+          isolation === 'read_committed' ? ((await this.readAhead?.take(range)) ?? []) : [],
+      })
       for await (const fetched of scan.responses()) {
         yield* fetched.batches()
         // An in-process broker responds without I/O, so yield to let it serve its other clients.
         await this.#endSlice()
       }
-      offset = Math.max(scan.offset, end)
+      offset = Math.max(scan.offset, range.to)
     }
   }
 

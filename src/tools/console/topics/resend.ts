@@ -1,4 +1,4 @@
-import { systemClock } from '../../../env/time/clock.ts'
+import { ReadAhead } from '../../cluster-client/consumer/read-ahead.ts'
 import { isInRange } from '../../cluster-client/consumer/time-range.ts'
 import { partitionsOf } from '../../cluster-client/metadata.ts'
 import { partitionForKey } from '../../cluster-client/partitioner.ts'
@@ -7,6 +7,7 @@ import type { StoredRecord } from '../../record-io/display/message-row.ts'
 import {
   mergeUntested,
   NO_UNTESTED,
+  summarizeUntested,
   untestedWarnings,
 } from '../../record-io/display/untested-records.ts'
 import type { RecordSeed } from '../../record-io/values/record-seed.ts'
@@ -22,8 +23,10 @@ import {
 } from '../../record-io/write/resend-rules.ts'
 import { ResendSelection } from '../../record-io/write/resend-selection.ts'
 import type { ConsoleContext } from '../context.ts'
-import { messagePage, type PageQuery, requireLeaders } from './message-page.ts'
-import type { Offsets } from './positions.ts'
+import { FilteredReader, lackingKeysWarning } from './filtered-reader.ts'
+import { type PageQuery, requireLeaders } from './message-page.ts'
+import type { PartitionReader } from './partition-reader.ts'
+import { type Offsets, readable } from './positions.ts'
 
 /** The summary of a selection, shown for confirmation. */
 export interface ResendPreview {
@@ -50,6 +53,12 @@ export interface EditedPlan {
   readonly warnings: readonly string[]
 }
 
+interface ResendQuery extends PageQuery {
+  readonly topicId: string
+  /** Exclusive end offsets (default: the current ends). */
+  readonly until?: Offsets | undefined
+}
+
 interface PreviewedSelection {
   readonly records: ResendSelection
   readonly preview: ResendPreview
@@ -62,59 +71,56 @@ interface Confirmation {
   readonly ignoreWarnings?: boolean | undefined
 }
 
-const rowOf = (stored: StoredRecord) => ({
-  ...stored,
-  offset: stored.record.offset,
-  timestampMs: stored.record.timestamp,
-})
-
 /**
- * Reads all committed records that match a query.
+ * Reads all committed records that match a query. Like `samsa resend`, it reads each partition once, in order.
  *
- * @param until exclusive end offsets (default: the current ends)
  * @throws HttpError, TypeError, KafkaError
  */
 export async function selectForResend(
   context: ConsoleContext,
-  query: PageQuery,
-  until: Offsets | undefined,
+  query: ResendQuery,
   signal: AbortSignal,
 ): Promise<PreviewedSelection> {
   const { topic, partitions, times = {} } = query
+  const brokers = context.brokers()
+  const { readers } = await readable(brokers, topic, partitions, query)
+  const ends = Object.fromEntries(readers.map(({ partition, bounds }) => [partition, bounds.end]))
+  requireLeaders(query, ends)
+  const { until = ends } = query
+  const endOf = ({ partition, bounds }: PartitionReader): number =>
+    Math.min(until[partition] ?? 0, bounds.end)
+  const starts = readers.map((each) => each.committedRange(each.bounds.start, endOf(each)))
+  const readAhead = new ReadAhead(brokers, query.topicId, 'read_committed', starts)
   const records = new ResendSelection(topic)
-  let { at, starts } = query
-  let limits = until
   let uncommitted = 0
   let late = 0
-  let untested = NO_UNTESTED
-  const pageWarnings = new Set<string>()
-  for (;;) {
-    const page = await messagePage(context.brokers(), systemClock, { ...query, at, starts }, rowOf)
-    if (signal.aborted) throw badRequest('The request was cancelled')
-    requireLeaders(query, page)
-    limits ??= page.ends
-    untested = mergeUntested(untested, page.untested)
-    for (const warning of page.warnings ?? []) pageWarnings.add(warning)
-    const endOf = (partition: number): number =>
-      Math.min(limits?.[partition] ?? 0, page.ends[partition]!)
-    for (const { partition, offset, record, transaction } of page.rows) {
-      if (offset >= endOf(partition)) continue
-      if (transaction === 'open' || transaction === 'aborted') {
-        uncommitted++
-        continue
-      }
-      records.add(partition, offset, record)
-      if (!isInRange(times, record.timestamp)) late++
+  const add = ({ partition, record, transaction }: StoredRecord): void => {
+    if (transaction === 'open' || transaction === 'aborted') {
+      uncommitted++
+      return
     }
-    if (partitions.every((each) => page.after[each]! >= endOf(each))) {
-      const { count } = records
-      const origins = await records.origins()
-      const warnings = [...pageWarnings, ...untestedWarnings(untested, 'console')]
-      return { records, preview: { count, uncommitted, late, origins, until: limits, warnings } }
-    }
-    at = { offsets: page.after }
-    starts = page.starts
+    records.add(partition, record.offset, record)
+    if (!isInRange(times, record.timestamp)) late++
   }
+  let untested = NO_UNTESTED
+  const readWarnings = new Set<string>()
+  for (const reader of readers) {
+    const [from, to] = [reader.bounds.start, endOf(reader)]
+    const filtered = new FilteredReader(reader, query)
+    reader.readAhead = readAhead
+    await filtered.read(from, to, Number.POSITIVE_INFINITY, (stored) => {
+      if (stored !== undefined) add(stored)
+      return !signal.aborted
+    })
+    if (signal.aborted) throw badRequest('The request was cancelled')
+    untested = mergeUntested(untested, summarizeUntested(filtered.untested))
+    if (reader.warning !== undefined) readWarnings.add(reader.warning)
+    if (filtered.lacksListedRecord(from, to)) readWarnings.add(lackingKeysWarning(topic))
+  }
+  const { count } = records
+  const origins = await records.origins()
+  const warnings = [...readWarnings, ...untestedWarnings(untested, 'console')]
+  return { records, preview: { count, uncommitted, late, origins, until, warnings } }
 }
 
 /** Writes the records if their number is still the confirmed one. @throws HttpError, TypeError, KafkaError */

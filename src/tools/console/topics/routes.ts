@@ -235,7 +235,7 @@ const recordRoutes = (): readonly Route<ConsoleContext>[] => [
       const page = await messagePage(brokers, systemClock, query, rowOf, EXPORT_BUDGET)
       if ('edge' in body.at) await query.checkFilter()
       const { rows, after, starts, ends, looked, untested } = page
-      requireLeaders(query, page)
+      requireLeaders(query, ends)
       const collector = new SchemaCollector(context.schemas, query.topic)
       const { length: partitionCount } = await partitionsOf(brokers, query.topic)
       const all = rows.map(({ stored }) => stored)
@@ -290,7 +290,11 @@ const resendRoute = (): Route<ConsoleContext> =>
         const currentId = await topicIdOf(context.brokers(), params.topic!)
         const request = { ...selection, at: { edge: 'oldest' }, direction: 'after' } as const
         const query = await queryOf(context, params.topic!, request)
-        const { records, preview } = await selectForResend(context, query, until, abort.signal)
+        const { records, preview } = await selectForResend(
+          context,
+          { ...query, topicId: currentId, until },
+          abort.signal,
+        )
         await query.checkFilter()
         query.mismatches.requireFields()
         const warnings = [...preview.warnings, ...query.mismatches.notices]

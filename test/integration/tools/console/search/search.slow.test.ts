@@ -211,8 +211,13 @@ t.test('reports the records in a format from before Kafka 0.11', async (t) => {
   assertMatch(t, results.warnings, [{ topic: 'a', message: /a-0 .*before Kafka 0.11/ }])
 
   const previewAt = async (offset: number) => {
-    const query = await queryOf(context, 'a', { at: { offset }, direction: 'after' })
-    return (await selectForResend(context as never, query, undefined, signal)).preview
+    const query = await queryOf(context, 'a', {
+      floor: { 0: offset },
+      at: { edge: 'oldest' },
+      direction: 'after',
+    })
+    const topicId = brokers.knownTopicId('a')
+    return (await selectForResend(context as never, { ...query, topicId }, signal)).preview
   }
   assertMatch(t, await previewAt(0), { count: 1, warnings: [/before Kafka 0.11/] })
   t.strictSame((await previewAt(2)).warnings, [])
