@@ -142,18 +142,44 @@ export class Admin {
     await this.brokers().waitForMetadata()
   }
 
-  async deleteTopics(topicNames: readonly string[]): Promise<void> {
-    if (topicNames.length === 0) return
+  /** Accepts a topic that does not exist. */
+  async deleteTopics(names: readonly string[]): Promise<void> {
+    const failed = (await this.tryDeleteTopics(names)).find(({ error }) => error !== undefined)
+    if (failed !== undefined) throw failed.error
+  }
+
+  /**
+   * Like {@link deleteTopics}, but returns the errors. Each request has as many topics as the controller allows.
+   *
+   * @returns the outcomes in order. They end with the first request that has an error.
+   */
+  async tryDeleteTopics(names: readonly string[]): Promise<Outcome[]> {
+    const outcomes: Outcome[] = []
+    for (let start = 0; start < names.length; start += MAX_RECORDS_PER_USER_OP) {
+      const batch = names.slice(start, start + MAX_RECORDS_PER_USER_OP)
+      const failAll = (error: unknown): Outcome[] => batch.map((name) => ({ name, error }))
+      outcomes.push(...(await this.#deleteTopics(batch).catch(failAll)))
+      if (outcomes.some(({ error }) => error !== undefined)) return outcomes
+      await this.brokers().waitForMetadata()
+    }
+    return outcomes
+  }
+
+  async #deleteTopics(topicNames: string[]): Promise<Outcome[]> {
     const { responses } = await this.#client.send(
       DeleteTopicsRequest,
       DeleteTopicsResponse,
       DELETE_TOPICS_VERSION,
-      { topicNames: [...topicNames], topics: [], timeoutMs: TIMEOUT_MS },
+      { topicNames, topics: [], timeoutMs: TIMEOUT_MS },
     )
-    for (const { name, errorCode } of responses) {
-      if (errorCode !== ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) require(errorCode, `topic ${name}`)
-    }
-    await this.brokers().waitForMetadata()
+    // Kafka shuffles the responses.
+    const errorCodes = new Map(responses.map(({ name, errorCode }) => [name, errorCode]))
+    return topicNames.map((name) => {
+      const errorCode = errorCodes.get(name) ?? ErrorCode.UNKNOWN_SERVER_ERROR
+      // An earlier attempt of the request may have deleted the topic.
+      const isAbsent = errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
+      return { name, error: isAbsent ? undefined : errorOf(errorCode, `topic ${name}`) }
+    })
   }
 
   /** Deletes all records up to the high watermark. */

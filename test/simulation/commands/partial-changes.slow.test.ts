@@ -163,9 +163,9 @@ t.test('several topics are checked before any is created, and a failure states t
     const created = await run(cluster, 'topics create a b c')
     t.match(created.stderr, /\(created: a; not created: b and c\)/)
     t.strictSame(await topicNames(cluster), ['a', 't'])
-    fail(cluster, 'DeleteTopics', 2, 'REQUEST_TIMED_OUT')
+    fail(cluster, 'DeleteTopics', 1, 'REQUEST_TIMED_OUT')
     const deleted = await run(cluster, 'topics delete a t')
-    t.match(deleted.stderr, /\(deleted: a; possibly deleted: t\)/)
+    t.match(deleted.stderr, /\(possibly deleted: a and t\)/)
   }),
 )
 

@@ -5,7 +5,12 @@ import { ConfigResourceType } from '../../../metadata/config/resource.ts'
 import { ErrorCode, KafkaError } from '../../../protocol/errors.ts'
 import { mapInBatches } from '../../../util/map-in-batches.ts'
 import { Admin } from '../../admin/admin.ts'
-import { applyInOrder, type Change, withFailureNote } from '../../admin/changes.ts'
+import {
+  applyInOrder,
+  type Change,
+  requireAllApplied,
+  withFailureNote,
+} from '../../admin/changes.ts'
 import { configTexts } from '../../admin/config-texts.ts'
 import {
   byName,
@@ -26,7 +31,7 @@ import { commitsOf } from '../../admin/offsets-by-topic.ts'
 import { partitionViews } from '../../admin/partitions.ts'
 import type { GroupDescription } from '../../admin/views.ts'
 import { type ClusterClient, unknownPartitionError } from '../../cluster-client/cluster-client.ts'
-import { partitionsOf, requireKnown } from '../../cluster-client/metadata.ts'
+import { partitionsOf, requireKnown, topicError } from '../../cluster-client/metadata.ts'
 import type { Of } from '../../http/schema.ts'
 import { PURGE_NEEDS_DELETE_POLICY } from '../../protocol-reference/error-remedies.ts'
 import type { RecordSeed } from '../../record-io/values/record-seed.ts'
@@ -144,10 +149,23 @@ export class KafkaOperations {
     )
   }
 
-  async deleteTopic(name: string) {
-    requireKnown((await this.brokers.topics([name]))[0]!)
-    await this.#admin.deleteTopics([name])
-    return DONE
+  /**
+   * Deletes the topics before the first that is missing or not accessible.
+   *
+   * @param onDeleted is called for each deleted topic, also if others fail
+   * @throws the first error, with the state of all topics
+   */
+  async deleteTopics(names: readonly string[], onDeleted?: (name: string) => void): Promise<void> {
+    const metadata = await this.brokers.topics(names)
+    const errors = new Map(metadata.map((topic) => [topic.name, topicError(topic)]))
+    const missing = names.find((name) => errors.get(name) !== undefined)
+    const known = missing === undefined ? names : names.slice(0, names.indexOf(missing))
+    const outcomes = await this.#admin.tryDeleteTopics(known)
+    for (const { name, error } of outcomes) if (error === undefined) onDeleted?.(name)
+    if (missing !== undefined && outcomes.length === known.length) {
+      outcomes.push({ name: missing, error: errors.get(missing) })
+    }
+    requireAllApplied('deleted', outcomes, names.slice(outcomes.length))
   }
 
   async purgeTopic(name: string) {

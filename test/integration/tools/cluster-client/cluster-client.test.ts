@@ -81,7 +81,7 @@ t.test('all operations work after the first broker has died', async (t) => {
   assertMatch(t, await kafka.groups(), { groups: [] })
   t.match(await kafka.createTopic({ name: 'payments' }), { name: 'payments' })
   t.match(await kafka.produce('payments', [{ value: 'paid' }]), { produced: 1 })
-  await kafka.deleteTopic('payments')
+  await kafka.deleteTopics(['payments'])
   assertMatch(t, await kafka.topics(), { topics: [{ name: 'orders' }] })
 })
 

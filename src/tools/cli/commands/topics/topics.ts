@@ -81,7 +81,7 @@ export const topicCommands: readonly CommandForm[] = [
     },
     aliases: { ...SET_ALIASES, '--replication-factor': '--replicas' },
     hints: { '--if-not-exists': 'samsa tool kafka-topics --create has this option' },
-    run: (call) => forEachTopic(call, 'created', createTopic, checkCreation),
+    run: createTopics,
   }),
   withOptions({
     words: 'topics alter',
@@ -150,35 +150,36 @@ export const topicCommands: readonly CommandForm[] = [
     args: ['TOPIC...'],
     help: 'Delete topics',
     aliases: TOPIC_ALIASES,
-    run: (call) => forEachTopic(call, 'deleted', deleteTopic),
+    run: deleteTopics,
   },
 ]
 
-/** Checks all named topics, and then changes each. Every change is confirmed immediately. */
-async function forEachTopic<Call extends CommandContext>(
-  call: Call,
-  verb: string,
-  change: (call: Call, name: string) => Promise<CommandOutput>,
-  check: (call: Call, name: string) => Promise<void> = async () => {},
-): Promise<CommandOutput> {
-  if (call.args.length === 1) return change(call, call.args[0]!)
+/** Returns the distinct arguments. @throws UsageError */
+function topicNames(call: CommandContext): string[] {
   const number = call.args.slice(1).find(isUnsignedInteger)
   if (number !== undefined) {
     throw new UsageError(
       `'${number}' looks like a count: use --partitions to create partitions, or a separate command for a topic of that name`,
     )
   }
-  const names = [...new Set(call.args)]
-  for (const name of names) await withFailureNote(`no topic was ${verb}`, () => check(call, name))
+  return [...new Set(call.args)]
+}
+
+/** Checks all named topics, and then creates each. Every creation is confirmed immediately. */
+async function createTopics(call: CreateCall): Promise<CommandOutput> {
+  if (call.args.length === 1) return createTopic(call, call.args[0]!)
+  const names = topicNames(call)
+  for (const name of names)
+    await withFailureNote('no topic was created', () => checkCreation(call, name))
   const changes = names.map((name) => ({
     name,
     apply: async () => {
-      const { json, lines, terminalLines = lines } = await change(call, name)
+      const { json, lines, terminalLines = lines } = await createTopic(call, name)
       if (!call.has('json')) for (const line of terminalLines) call.print(line)
       return json
     },
   }))
-  const topics = await applyInOrder(verb, changes)
+  const topics = await applyInOrder('created', changes)
   return { json: { topics }, lines: [] }
 }
 
@@ -252,9 +253,19 @@ async function alterTopic(
   return { ...topicOutput(json), terminalLines: [cell(sentence)] }
 }
 
-async function deleteTopic(call: CommandContext, name: string): Promise<CommandOutput> {
-  const json = await (await call.kafka()).deleteTopic(name)
-  return { json, lines: [`deleted topic ${cell(name)}`] }
+async function deleteTopics(call: CommandContext): Promise<CommandOutput> {
+  const names = topicNames(call)
+  const lineOf = (name: string): string => `deleted topic ${cell(name)}`
+  const done = { done: true }
+  const kafka = await call.kafka()
+  if (call.args.length === 1) {
+    await kafka.deleteTopics(names)
+    return { json: done, lines: names.map(lineOf) }
+  }
+  await kafka.deleteTopics(names, (name) => {
+    if (!call.has('json')) call.print(lineOf(name))
+  })
+  return { json: { topics: names.map(() => done) }, lines: [] }
 }
 
 function topicOutput(json: Of<typeof Topic>) {
