@@ -10,7 +10,7 @@ const YOUNG_GENERATION_BYTES = 192 * 2 ** 20
 /** Leaves memory for the text and the broker. */
 const USABLE_SHARE = 0.8
 /** A shorter text fits any heap. */
-const SHORT_LENGTH = 100_000
+export const SHORT_LENGTH = 100_000
 
 /** Returns the heap's capacity for long-lived objects. */
 export function oldGenerationBytes(): number {

@@ -9,10 +9,9 @@ import {
   printJson,
 } from '../../../util/json.ts'
 import { type LineChunk, lineChunks, splitLines } from '../../../util/text.ts'
-import { EventConverter } from '../read/events.ts'
 import type { OpenedContent } from '../read/file-content.ts'
 import { fromPrinted, printedWarning, withStandardNames } from '../read/printed-records.ts'
-import { requireRowValues, UPLOAD_LIMITS } from '../read/read-limits.ts'
+import { mayExceedValues, requireRowValues, UPLOAD_LIMITS } from '../read/read-limits.ts'
 import { MaybeEventsError, type SourceRecord, type TopicOf } from '../read/record-source.ts'
 import { AS_LINES, ReadingError, type RowOptions } from '../read/row-options.ts'
 import { TimestampColumn } from '../read/timestamp-column.ts'
@@ -22,10 +21,8 @@ import { EXACT_JSON, plainRecord } from '../values/exact-records.ts'
 import { textOf } from '../values/operand.ts'
 import { checkRecord, type RecordSeed, requireInteger } from '../values/record-seed.ts'
 import { isBytes } from '../values/seed-value.ts'
-import type { PreparedRecord } from '../write/packed-records.ts'
 import { prepareRecord } from '../write/produce-records.ts'
 import { jsonPath } from './json-path.ts'
-import { JsonScanner } from './json-scanner.ts'
 import { type JsonItem, JsonSplitter, type SplitDepth } from './json-splitter.ts'
 
 /** The fields that a line may have beyond those of a {@link RecordSeed}. */
@@ -50,11 +47,22 @@ export function parseJsonLines(chunk: LineChunk, topicOf: TopicOf): SourceRecord
   })
 }
 
+export const isBlankLine = (text: string): boolean => text.trim() === ''
+
 /** Returns the lines that are not blank. */
 export const linesOf = ({ lines, firstLine, isUnterminated }: LineChunk): JsonItem[] =>
   splitLines(lines)
     .map((text, i) => ({ text, line: firstLine + i, column: 1, isLine: true, isUnterminated }))
-    .filter(({ text }) => text.trim() !== '')
+    .filter(({ text }) => !isBlankLine(text))
+
+/** Splits a file at line ends. @throws TypeError if a line exceeds a limit */
+export async function* limitedLines({ texts, limits }: OpenedContent): AsyncGenerator<LineChunk> {
+  for await (const chunk of lineChunks(texts(), limits.rowLength)) {
+    if (mayExceedValues(chunk.lines.length, limits))
+      for (const { text, line } of linesOf(chunk)) requireRowValues(text, line, limits)
+    yield chunk
+  }
+}
 
 /** Splits a file into the elements of an `array` or of a field, into `documents`, or else into lines. */
 export async function* jsonItems(
@@ -63,7 +71,12 @@ export async function* jsonItems(
   arrayField?: string,
 ): AsyncGenerator<JsonItem[]> {
   const select = arrayField === undefined ? undefined : elementSelector(arrayField)
-  for await (const items of splitItems(content, select ? 2 : SPLIT_DEPTHS[syntax])) {
+  const depth = select ? 2 : SPLIT_DEPTHS[syntax]
+  if (depth === undefined) {
+    for await (const chunk of limitedLines(content)) yield linesOf(chunk)
+    return
+  }
+  for await (const items of splitItems(content, depth)) {
     for (const { text, line } of items) requireRowValues(text, line, content.limits)
     yield select?.(items) ?? items
   }
@@ -73,12 +86,8 @@ const SPLIT_DEPTHS: Readonly<Record<string, SplitDepth>> = { documents: 0, array
 
 async function* splitItems(
   { texts, limits }: OpenedContent,
-  depth: SplitDepth | undefined,
+  depth: SplitDepth,
 ): AsyncGenerator<JsonItem[]> {
-  if (depth === undefined) {
-    for await (const chunk of lineChunks(texts(), limits.rowLength)) yield linesOf(chunk)
-    return
-  }
   const splitter = new JsonSplitter(depth, limits)
   for await (const text of texts()) yield splitter.split(text)
   yield splitter.end()
@@ -111,38 +120,11 @@ function elementSelector(field: string): (items: readonly JsonItem[]) => JsonIte
 
 type ItemParser = (item: JsonItem) => SourceRecord[]
 
-const placeOf = ({ line, column, path }: JsonItem): string =>
+export const placeOf = ({ line, column, path }: JsonItem): string =>
   path ?? (column > 1 ? `line ${line}, column ${column}` : `line ${line}`)
 
-/** Returns a parser for the rows of one file. @param layout the options after detection */
-export const jsonRowParser = (topicOf: TopicOf, layout: RowOptions): ItemParser =>
-  layout.rows === 'events' ? eventParser(topicOf(undefined), layout) : recordParser(topicOf, layout)
-
-function eventParser(topic: string, layout: RowOptions): ItemParser {
-  const events = new EventConverter(layout)
-  const { keyField, timestampField } = layout
-  const scanner = new JsonScanner(keyField)
-  const timeScanner = new JsonScanner(timestampField)
-  /** Parses only the fields that the record needs. It declines any but top-level scalars. */
-  const scanned = (at: string, bytes: Buffer, value: Buffer): PreparedRecord | undefined => {
-    const key = keyField === undefined ? null : scanner.memberScalar(bytes)
-    if (key === undefined || key?.length === 0) return undefined
-    if (timestampField === undefined) return events.record(at, null, value, key)
-    const time = timeScanner.scan(bytes) && timeScanner.memberText(bytes)
-    return time
-      ? events.record(at, new Map([[timestampField, parseJson(time, EXACT_JSON)]]), value, key)
-      : undefined
-  }
-  return (item) => {
-    const at = `${placeOf(item)}: the event`
-    const bytes = Buffer.from(item.text)
-    const value = scanner.scan(bytes) ? scanner.withoutSpaces(bytes) : undefined
-    const record = (value && scanned(at, bytes, value)) ?? events.record(at, parseItem(item), value)
-    return [{ at, topic, record }]
-  }
-}
-
-function recordParser(topicOf: TopicOf, layout: RowOptions): ItemParser {
+/** Returns a parser for the records of one file. @param layout the options after detection */
+export function jsonRecordParser(topicOf: TopicOf, layout: RowOptions): ItemParser {
   const timestamps = new TimestampColumn(layout)
   let isExport = false
   const withMilliseconds = (place: string, json: Json): Json => {

@@ -27,6 +27,12 @@ export function splitPath(
   return [name, (value) => steps.reduce<readonly Json[]>(enter, [value])]
 }
 
+/** Returns the field names of a path, unless it has other steps. @throws TypeError if it is invalid */
+export function fieldNames(text: string): readonly string[] | undefined {
+  const steps = stepsOf(text)
+  return steps.every(isFieldName) ? steps : undefined
+}
+
 /** Returns the last field name that a path requires, and whether the path ends there. */
 export function lastName(text: string): { name: string; isEnd: boolean } | undefined {
   const steps = stepsOf(text)

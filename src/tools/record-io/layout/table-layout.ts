@@ -1,12 +1,6 @@
 /** Detects the delimiter, the header row and the kind of rows of CSV and TSV. */
 import { LINE_END } from '../../../util/text.ts'
-import {
-  caseMatcher,
-  DELIMITER_LINE,
-  defaultNames,
-  isBlank,
-  RowSplitter,
-} from '../read/delimited-text.ts'
+import { caseMatcher, DELIMITER_LINE, defaultNames, RowSplitter } from '../read/delimited-text.ts'
 import { areEventFields } from '../read/events.ts'
 import {
   AS_LINES,
@@ -248,9 +242,6 @@ function cellsOf(
     limits,
     startLineOf(options),
   )
-  const rows = splitter.split(text.replace(DELIMITER_LINE, '$1'), isWholeFile)
-  return rows
-    .filter((row) => !isBlank(row))
-    .slice(0, SAMPLE_ROWS)
-    .map(({ cells }) => cells)
+  const table = splitter.split(text.replace(DELIMITER_LINE, '$1'), isWholeFile)
+  return table.lines.slice(0, SAMPLE_ROWS).map((_, row) => table.cellsOf(row))
 }

@@ -6,24 +6,21 @@ import type { TableLayout } from '../layout/table-layout.ts'
 import { checkRecord, type RecordSeed } from '../values/record-seed.ts'
 import type { PreparedRecord } from '../write/packed-records.ts'
 import { prepareRecord } from '../write/produce-records.ts'
-import {
-  caseMatcher,
-  DELIMITER_LINE,
-  defaultNames,
-  fromLine,
-  isBlank,
-  type Row,
-  RowSplitter,
-} from './delimited-text.ts'
-import { EventConverter } from './events.ts'
+import { CsvEventReader } from './csv-events.ts'
+import { DELIMITER_LINE, defaultNames, fromLine, RowSplitter } from './delimited-text.ts'
+import { EventBlock } from './event-block.ts'
 import type { OpenedContent } from './file-content.ts'
 import { MIB, requireFileSize } from './read-limits.ts'
-import { MaybeEventsError, type SourceRecord, type TopicOf } from './record-source.ts'
+import {
+  MaybeEventsError,
+  type SourceChunk,
+  type SourceRecord,
+  type TopicOf,
+} from './record-source.ts'
 import { AS_LINES, ReadingError, type RowOptions, startLineOf } from './row-options.ts'
+import type { Row, RowTable } from './row-table.ts'
 import { TimestampColumn } from './timestamp-column.ts'
 
-/** Matches the characters that JSON escapes. */
-const ESCAPED = /[^ !#-[\]-\uffff]/
 const COLUMNS = ['topic', 'partition', 'key', 'value', 'timestamp'] as const
 /** Prefix of columns that hold record headers: `header.trace-id`. */
 const HEADER_COLUMN = 'header.'
@@ -39,54 +36,73 @@ export async function* parseRows(
   content: OpenedContent,
   topicOf: TopicOf,
   layout: TableLayout,
-): AsyncGenerator<SourceRecord[]> {
-  let parse: RowParser | undefined
-  let repeatsHeader: ((row: Row) => boolean) | undefined
+): AsyncGenerator<SourceChunk> {
+  let parse: RowsParser | undefined
+  let repeatsHeader: HeaderTest | undefined
   // Each record can repeat the column names, which multiplies the size of a table.
   let namesLength = 0
   let rowCount = 0
   let skipped = 0
   // The last records carry the number of skipped rows, so each chunk waits for the next.
-  let held: SourceRecord[] = []
-  for await (const all of rowsOf(content, layout)) {
-    let rows = all.filter((row) => !isBlank(row))
+  let held: SourceChunk | undefined
+  for await (const table of tablesOf(content, layout)) {
+    let rows = table.lines.map((_, row) => row)
     if (rows.length === 0) continue
     if (parse === undefined) {
-      const header = headerOf(rows[0]!, layout)
+      const header = headerOf(table.rowAt(0), layout)
       namesLength = header.cells.join().length + 1
-      parse = rowParser(header, topicOf, layout)
-      if (layout.firstRow === 'header') repeatsHeader = headerTest(rows[0]!)
+      parse = rowsParser(header, topicOf, layout)
+      if (layout.firstRow === 'header') repeatsHeader = headerTest(table)
       if (layout.firstRow !== 'data') rows.shift()
     }
     const count = rows.length
-    if (repeatsHeader !== undefined) rows = rows.filter((row) => !repeatsHeader!(row))
+    if (repeatsHeader !== undefined) rows = rows.filter((row) => !repeatsHeader!(table, row))
     skipped += count - rows.length
     rowCount += rows.length
     requireFileSize(rowCount * namesLength, content.limits)
     while (rows.length > 0) {
-      if (held.length > 0) yield held
-      held = rows.splice(0, Math.ceil(MIB / namesLength)).map(parse)
+      if (held !== undefined) yield held
+      held = parse(table, rows.splice(0, Math.ceil(MIB / namesLength)))
       if (rows.length > 0) await yieldToEventLoop()
     }
   }
-  if (held.length === 0) return
+  if (held === undefined) return
   const warning = `Skipped ${counted(skipped, 'row that repeats', 'rows that repeat')} the header row. To keep such rows, set the first-row option to only-header`
-  yield skipped > 0 ? held.with(0, { ...held[0]!, warnings: [warning] }) : held
+  yield skipped > 0 ? withWarning(held, warning) : held
 }
 
-type RowParser = (row: Row) => SourceRecord
+function withWarning(chunk: SourceChunk, warning: string): SourceChunk {
+  if (!(chunk instanceof EventBlock)) return chunk.with(0, { ...chunk[0]!, warnings: [warning] })
+  chunk.warnings = [warning]
+  return chunk
+}
+
+type RowsParser = (table: RowTable, rows: readonly number[]) => SourceChunk
+type HeaderTest = (table: RowTable, row: number) => boolean
 
 /**
- * Returns a test for the rows that repeat the header, as in joined files.
+ * Returns a test for the rows that repeat the header, as in joined files. It must receive all rows in order.
  * It throws a ReadingError for the header of another table, and for a row that can equal the header by chance.
+ *
+ * @param start the part of the table whose first row is the header
  */
-function headerTest(header: Row): (row: Row) => boolean {
+function headerTest(start: RowTable): HeaderTest {
+  const header = start.rowAt(0)
   const names = new Set(header.cells.filter(Boolean))
-  let previous = header.cells
-  return ({ cells, line }) => {
-    const above = previous
-    previous = cells
-    if (!names.has(cells[0]!) && !names.has(cells[1]!)) return false
+  const hasName = nameTest(names)
+  let previousTable = start
+  let previousRow = 0
+  return (table, row) => {
+    const aboveTable = previousTable
+    const aboveRow = previousRow
+    previousTable = table
+    previousRow = row
+    const first = table.firstCellOf(row)
+    const mayBeHeader =
+      hasName(table, first) || (table.widthOf(row) > 1 && hasName(table, first + 1))
+    if (!mayBeHeader) return false
+    const { cells, line } = table.rowAt(row)
+    const above = aboveTable.cellsOf(aboveRow)
     const isSame = cells.join('\n') === header.cells.join('\n')
     if (isSame && cells.length > 1) return true
     if (!cells.every(isPlainText) || !(isSame || isOtherHeader(cells, above, names))) return false
@@ -95,6 +111,23 @@ function headerTest(header: Row): (row: Row) => boolean {
       `line ${line} ${problem}. If files were joined, load each separately`,
       cells.length === header.cells.length ? [AS_DATA] : [],
     )
+  }
+}
+
+/** Returns a test for cells with one of some names. Most cells differ in their first character or their length. */
+function nameTest(names: ReadonlySet<string>): (table: RowTable, cell: number) => boolean {
+  const longest = new Map<number, number>()
+  for (const name of names) {
+    const initial = name.charCodeAt(0)
+    // A quoted cell doubles its quotes.
+    const { length } = name.replaceAll('"', '""')
+    longest.set(initial, Math.max(length, longest.get(initial) ?? 0))
+  }
+  return (table, cell) => {
+    const start = table.startOf(cell, true)
+    const length = table.endOf(cell, true) - start
+    if (length === 0 || length > (longest.get(table.text.charCodeAt(start)) ?? 0)) return false
+    return names.has(table.textOf(cell, true))
   }
 }
 
@@ -119,26 +152,36 @@ function headerOf(first: Row, { columns, firstRow }: RowOptions): Row {
   )
 }
 
-function rowParser(header: Row, topicOf: TopicOf, layout: TableLayout): RowParser {
-  const parse =
-    layout.rows === 'events'
-      ? eventParser(header, topicOf(undefined), layout)
-      : recordParser(header, topicOf, layout)
+function rowsParser(header: Row, topicOf: TopicOf, layout: TableLayout): RowsParser {
+  const check = shapeCheck(header, layout)
+  if (layout.rows === 'events') {
+    const events = new CsvEventReader(header, topicOf(undefined), layout)
+    return (table, rows) => events.read(table, rows, (row) => check(table, row))
+  }
+  const parse = recordParser(header, topicOf, layout)
+  return (table, rows) =>
+    rows.map((row) => {
+      check(table, row)
+      return parse(table.lines[row]!, table.cellsOf(row))
+    })
+}
+
+/** Returns a check that a row has the header's number of cells, and is only one row. It throws a TypeError. */
+function shapeCheck(header: Row, layout: TableLayout): (table: RowTable, row: number) => void {
   const width = header.cells.length
   const mayMergeRows = layout.delimiter === '\t' && layout.quoting === undefined
   const first = layout.firstRow === 'data' ? 'first' : 'header'
-  return (row) => {
-    const { line, cells, multiline } = row
-    if (
-      mayMergeRows &&
-      multiline?.split(LINE_END).every((each) => each.split('\t').length === width)
-    ) {
+  return (table, row) => {
+    const multiline = mayMergeRows ? table.multiline.get(row) : undefined
+    const areRows = multiline?.split(LINE_END).every((each) => each.split('\t').length === width)
+    if (!areRows && table.widthOf(row) === width) return
+    const { line, cells } = table.rowAt(row)
+    if (areRows) {
       const problem = `line ${line}: a quoted cell spans lines that each look like a row`
       const literal = { action: 'read quotes as text', options: { quoting: 'none' } } as const
       const quoted = { action: 'keep the lines in one cell', options: { quoting: 'csv' } } as const
       throw new ReadingError(problem, cells.length === width ? [literal, quoted] : [literal])
     }
-    if (cells.length === width) return parse(row)
     if (cells.length === 2 * width - 1 && cells.join().endsWith(header.cells.join()))
       throw new TypeError(`line ${line} ends with the header row. Join files with awk 1, not cat`)
     throw new ReadingError(
@@ -148,14 +191,18 @@ function rowParser(header: Row, topicOf: TopicOf, layout: TableLayout): RowParse
   }
 }
 
-function recordParser(header: Row, topicOf: TopicOf, layout: RowOptions): RowParser {
+function recordParser(
+  header: Row,
+  topicOf: TopicOf,
+  layout: RowOptions,
+): (line: number, cells: readonly string[]) => SourceRecord {
   const columns = columnsOf(header.cells)
   const timestamps = new TimestampColumn(layout)
   const withMilliseconds = (at: string, cells: readonly string[]): readonly string[] => {
     const ms = timestamps.ofRecord(at, cells[columns.timestamp]!)
     return ms === undefined ? cells : cells.with(columns.timestamp, String(ms))
   }
-  return ({ line, cells }) => {
+  return (line, cells) => {
     const at = `line ${line}: the record`
     const topic = topicOf((columns.topic >= 0 && cells[columns.topic]) || undefined)
     if (columns.timestamp < 0) return { at, topic, record: recordOf(at, columns, cells) }
@@ -164,71 +211,10 @@ function recordParser(header: Row, topicOf: TopicOf, layout: RowOptions): RowPar
   }
 }
 
-function eventParser(header: Row, topic: string, options: TableLayout): RowParser {
-  const names = header.cells
-  const advice = `line ${header.line} must be a header row that names the columns`
-  const headerError = (problem: string): TypeError =>
-    options.columns
-      ? new TypeError(problem)
-      : new ReadingError(`${problem}: ${advice}`, [
-          { action: 'load that line as data', options: { firstRow: 'data' } },
-        ])
-  const duplicate = names.find((name, i) => name !== '' && names.indexOf(name) < i)
-  if (duplicate) throw headerError(`duplicate column ${duplicate}`)
-  // Spaces are data (RFC 4180), unless the header row or all cells show that they are layout.
-  const isPadded = options.hasPadding || header.untrimmed.some((name, i) => name !== names[i])
-  const columnFor = caseMatcher(names)
-  const events = new EventConverter({
-    ...options,
-    keyField: options.keyField && columnFor(options.keyField),
-    timestampField: options.timestampField && columnFor(options.timestampField),
-  })
-  const named = [...names.keys()].filter((i) => names[i] !== '')
-  // An empty name in the option `columns` skips a column.
-  const firstChecked = Array.isArray(options.columns) ? options.columns.length : 1
-  const unnamed = [...names.keys()].filter((i) => i >= firstChecked && names[i] === '')
-  const plain = rowFormat(names, named)
-  // pandas and R write row labels in an unnamed first column.
-  const labelled = names[0] === '' ? rowFormat(names, [0, ...named]) : plain
-  return ({ line, cells: trimmed, untrimmed }) => {
-    const texts = isPadded ? trimmed : untrimmed
-    const at = `line ${line}: the event`
-    const unnamedWithData = unnamed.find((i) => texts[i] !== '')
-    if (unnamedWithData !== undefined)
-      throw headerError(`${at} has data in unnamed column ${unnamedWithData + 1}`)
-    const format = texts[0] === '' ? plain : labelled
-    const cells = () => format.cells(texts)
-    const record = events.record(
-      at,
-      events.usesFields ? cells() : null,
-      Buffer.from(format.json(texts)),
-    )
-    return { at, topic, record, cells }
-  }
-}
-
-/** Returns the conversions of a row's cells in the given columns. */
-function rowFormat(names: readonly string[], columns: readonly number[]) {
-  const prefixes = columns.map(
-    (column, i) => `${i === 0 ? '{' : '",'}${JSON.stringify(names[column])}:"`,
-  )
-  return {
-    cells: (texts: readonly string[]) => new Map(columns.map((i) => [names[i]!, texts[i]!])),
-    json: (texts: readonly string[]): string => {
-      let json = ''
-      for (let i = 0; i < columns.length; i++) {
-        const text = texts[columns[i]!]!
-        json += prefixes[i]! + (ESCAPED.test(text) ? JSON.stringify(text).slice(1, -1) : text)
-      }
-      return `${json}"}`
-    },
-  }
-}
-
-async function* rowsOf(
+async function* tablesOf(
   { texts, limits }: OpenedContent,
   options: RowOptions,
-): AsyncGenerator<readonly Row[]> {
+): AsyncGenerator<RowTable> {
   const startLine = startLineOf(options)
   const splitter = new RowSplitter(
     options.delimiter!,

@@ -2,7 +2,7 @@
 
 import { isObject, type Json, printJson } from '../../../util/json.ts'
 import { withoutBranchName } from '../../schema-registry/decoding/typed-json.ts'
-import { jsonPath } from '../json/json-path.ts'
+import { fieldNames, jsonPath } from '../json/json-path.ts'
 import { textOf } from '../values/operand.ts'
 import { bytesOf } from '../values/seed-value.ts'
 import type { PreparedRecord } from '../write/packed-records.ts'
@@ -66,8 +66,18 @@ export class EventConverter {
       timestamp:
         timestampField === undefined
           ? undefined
-          : this.#timestamps.ofEvent(`${at}.${timestampField}`, fieldOf(at, event, timestampField)),
+          : this.timestampFrom(at, fieldOf(at, event, timestampField)),
     }
+  }
+
+  /** Converts the value of an event's key field. */
+  keyFrom(at: string, field: Json): Buffer | null {
+    return keyFrom(`${at}.${this.options.keyField}`, field)
+  }
+
+  /** Converts the value of an event's timestamp field. @throws TypeError if it is invalid */
+  timestampFrom(at: string, field: Json): number {
+    return this.#timestamps.ofEvent(`${at}.${this.options.timestampField}`, field)
   }
 
   #keyOf(at: string, event: Json): Buffer | null {
@@ -78,8 +88,22 @@ export class EventConverter {
 
 /** Returns the text of a field as a key, which is null if the field is null or empty. @throws TypeError */
 export function keyOf(at: string, event: Json, path: string): Buffer | null {
-  const key = fieldOf(at, event, path)
-  return key === null ? null : bytesOf(`${at}.${path}`, textOf(key) || null)
+  return keyFrom(`${at}.${path}`, fieldOf(at, event, path))
+}
+
+const keyFrom = (at: string, field: Json): Buffer | null =>
+  field === null ? null : bytesOf(at, textOf(field) || null)
+
+const mayBePath = (field: string): boolean => /[.[]/.test(field)
+
+/** Returns the keys that lead to a field that is no top-level member, if they are all that its path has. */
+export function pathNamesOf(field: string): readonly string[] | undefined {
+  try {
+    return mayBePath(field) ? fieldNames(field) : undefined
+  } catch {
+    // The text can still be the name of a member.
+    return undefined
+  }
 }
 
 function findFields(event: Json, path: string): readonly Json[] {
@@ -88,7 +112,7 @@ function findFields(event: Json, path: string): readonly Json[] {
     const name = fields.has(path) ? path : caseMatcher([...fields.keys()])(path)
     if (fields.has(name)) return [withoutBranchName(fields.get(name)!)]
   }
-  return /[.[]/.test(path) ? jsonPath(path)(event) : []
+  return mayBePath(path) ? jsonPath(path)(event) : []
 }
 
 export const hasField = (event: Json, path: string): boolean => findFields(event, path).length > 0

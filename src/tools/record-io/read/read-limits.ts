@@ -1,4 +1,4 @@
-import { requireHeapForJson } from '../../../env/process/json-memory.ts'
+import { requireHeapForJson, SHORT_LENGTH } from '../../../env/process/json-memory.ts'
 import { exceedsValues } from '../../../util/json-size.ts'
 import { MAX_LINE_LENGTH, SizeLimitError } from '../../../util/text.ts'
 
@@ -45,6 +45,10 @@ export function requireFileSize(bytes: number, { fileBytes }: ReadLimits): void 
   if (bytes <= fileBytes) return
   throw new FileSizeError(`the file expands to more than the limit of ${fileBytes / MIB} MiB`)
 }
+
+/** Tests whether {@link requireRowValues} can reject a text of a length, or a part of that text. */
+export const mayExceedValues = (length: number, { rowValues }: ReadLimits): boolean =>
+  length >= Math.min(rowValues, SHORT_LENGTH)
 
 /** Checks a JSON text before it is parsed. @throws TypeError */
 export function requireRowValues(text: string, line: number, { rowValues }: ReadLimits): void {

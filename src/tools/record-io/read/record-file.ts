@@ -1,17 +1,21 @@
 import { withAdvice } from '../../../util/error-message.ts'
 import { SizeLimitError } from '../../../util/text.ts'
 import { framed, UNREGISTERED_ID } from '../../schema-registry/decoding/framing.ts'
-import { jsonItems, jsonRowParser } from '../json/json-lines.ts'
+import { JsonEventReader } from '../json/json-events.ts'
+import { jsonItems, jsonRecordParser, limitedLines } from '../json/json-lines.ts'
 import { describeLayout, detectLayout, type Layout } from '../layout/layout.ts'
 import { arrayReadings } from '../layout/single-document.ts'
 import { parseRows } from './csv-rows.ts'
+import type { EventBlock } from './event-block.ts'
 import { EventConverter } from './events.ts'
 import { type FileContent, type OpenedContent, openContent } from './file-content.ts'
 import { FileSizeError, type ReadLimits } from './read-limits.ts'
 import {
   MaybeEventsError,
   type RecordSource,
+  type SourceChunk,
   type SourceRecord,
+  sourceOf,
   type TopicOf,
 } from './record-source.ts'
 import { AS_EVENTS, type Reading, ReadingError, type RowOptions } from './row-options.ts'
@@ -59,7 +63,7 @@ export function recordFile(
     return [opened, options.isForTemplate ? { ...layout, keyField: undefined } : layout]
   }
   let opening: ReturnType<typeof open> | undefined
-  return async function* () {
+  return sourceOf(async function* () {
     try {
       opening ??= open()
       const [opened, layout] = await opening
@@ -73,7 +77,7 @@ export function recordFile(
       const isGuess = error instanceof MaybeEventsError && options.rows === undefined
       throw withReadings(isGuess ? new ReadingError(error.message, [AS_EVENTS]) : error, adviceFor)
     }
-  }
+  })
 }
 
 /** Adds the ways to load a file that exceeds a limit. */
@@ -123,17 +127,33 @@ async function* textRecords(
   content: OpenedContent,
   layout: Layout,
   topicOf: TopicOf,
-): AsyncGenerator<SourceRecord[]> {
+): AsyncGenerator<SourceChunk> {
   const { syntax } = layout
   if (syntax === 'table') return yield* parseRows(content, topicOf, layout)
+  if (syntax !== 'lines' && layout.rows === 'events')
+    return yield* jsonEvents(content, topicOf(undefined), layout)
   const parse =
-    syntax === 'lines' ? lineParser(topicOf(undefined), layout) : jsonRowParser(topicOf, layout)
+    syntax === 'lines' ? lineParser(topicOf(undefined), layout) : jsonRecordParser(topicOf, layout)
   for await (const items of jsonItems(content, syntax, layout.arrayField)) {
     // flatMap is several times slower.
     const records: SourceRecord[] = []
     for (const item of items) for (const record of parse(item)) records.push(record)
     yield records
   }
+}
+
+async function* jsonEvents(
+  content: OpenedContent,
+  topic: string,
+  layout: Layout,
+): AsyncGenerator<EventBlock> {
+  const reader = new JsonEventReader(topic, layout)
+  if (layout.syntax === 'jsonl') {
+    for await (const chunk of limitedLines(content)) yield reader.readLines(chunk)
+    return
+  }
+  for await (const items of jsonItems(content, layout.syntax, layout.arrayField))
+    yield reader.readItems(items)
 }
 
 async function* avroEvents(

@@ -1,5 +1,6 @@
 import type { ExportedSchema } from '../schemas/exported-schemas.ts'
 import type { PreparedRecord } from '../write/packed-records.ts'
+import { EventBlock } from './event-block.ts'
 
 /** A record with its place in the input. */
 export interface SourceRecord {
@@ -22,10 +23,37 @@ export interface SourceRecord {
   readonly warnings?: readonly string[] | undefined
 }
 
-/** Reads an input from its start, in chunks. @throws TypeError for an invalid record */
-export type RecordSource = () =>
-  | AsyncIterable<readonly SourceRecord[]>
-  | Iterable<readonly SourceRecord[]>
+/** Consecutive records of an input. */
+export type SourceChunk = readonly SourceRecord[] | EventBlock
+
+type Chunks<Chunk> = AsyncIterable<Chunk> | Iterable<Chunk>
+
+export interface RecordSource {
+  /** Reads an input from its start, in chunks. @throws TypeError for an invalid record */
+  (): Chunks<readonly SourceRecord[]>
+  /** Reads the same input, and leaves events in their blocks. */
+  readonly chunks?: () => Chunks<SourceChunk>
+}
+
+/** Reads a source for a caller that accepts blocks, which is several times as fast. */
+export const chunksOf = (source: RecordSource): Chunks<SourceChunk> => (source.chunks ?? source)()
+
+/** Returns a source that creates the objects of a block's events only for a caller that needs them. */
+export function sourceOf(chunks: () => Chunks<SourceChunk>): RecordSource {
+  async function* source(): AsyncGenerator<readonly SourceRecord[]> {
+    for await (const chunk of chunks()) yield chunk instanceof EventBlock ? eventsOf(chunk) : chunk
+  }
+  return Object.assign(source, { chunks })
+}
+
+function eventsOf({ topic, records, cellsOf, warnings }: EventBlock): SourceRecord[] {
+  return records.rows().map((row) => {
+    const at = records.placeOf(row)!
+    const record = records.recordAt(row)
+    const event = cellsOf ? { at, topic, record, cells: () => cellsOf(row) } : { at, topic, record }
+    return row === 0 && warnings.length > 0 ? { ...event, warnings } : event
+  })
+}
 
 /** Converts the records of a source. */
 export type SourceStage = (source: RecordSource) => RecordSource
@@ -38,9 +66,11 @@ export class MaybeEventsError extends TypeError {}
 
 /** Removes the partitions that the input specifies, so that the keys select them. */
 export function partitionedByKey(source: RecordSource): RecordSource {
-  return async function* () {
-    for await (const chunk of source()) {
-      yield chunk.map((each) => ({ ...each, record: { ...each.record, partition: undefined } }))
+  return sourceOf(async function* () {
+    for await (const chunk of chunksOf(source)) {
+      yield chunk instanceof EventBlock
+        ? chunk
+        : chunk.map((each) => ({ ...each, record: { ...each.record, partition: undefined } }))
     }
-  }
+  })
 }

@@ -25,10 +25,12 @@ export function repeatable(read: Read): Read {
   return async function* () {
     let index = 0
     for await (const block of blocksOf(read())) {
-      seen[index] ??= { length: block.length, checksum: crc32c(block) }
-      const { length, checksum } = seen[index++]!
-      const known = block.subarray(0, length)
-      if (known.length < length || crc32c(known) !== checksum) throw new FileChangedError()
+      const earlier = seen[index]
+      const known = block.subarray(0, earlier?.length)
+      const current = { length: known.length, checksum: crc32c(known) }
+      const { length, checksum } = earlier ?? current
+      if (current.length < length || current.checksum !== checksum) throw new FileChangedError()
+      seen[index++] = current
       yield known
       if (length < BLOCK_BYTES) return
     }

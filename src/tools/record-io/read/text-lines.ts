@@ -3,6 +3,7 @@
 import { parseItem } from '../json/json-lines.ts'
 import type { JsonItem } from '../json/json-splitter.ts'
 import type { PreparedRecord } from '../write/packed-records.ts'
+import { eventAt } from './event-block.ts'
 import { EventConverter } from './events.ts'
 import type { SourceRecord } from './record-source.ts'
 import { AS_LINES, asNull, type Reading, ReadingError, type RowOptions } from './row-options.ts'
@@ -87,7 +88,7 @@ export function lineParser(
     }
     checkNulls?.(line, parts)
     const { key, value } = parts
-    const at = `line ${line}: the event`
+    const at = eventAt(line)
     const eventOf = (event: string): PreparedRecord => {
       const column = text.length - event.length + 1
       const json = events.usesFields ? parseItem({ text: event, line, column }) : null

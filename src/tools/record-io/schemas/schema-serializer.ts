@@ -1,5 +1,6 @@
 import { requireNoWriteRule } from '../../schema-registry/contracts.ts'
 import { framed } from '../../schema-registry/decoding/framing.ts'
+import type { EncodedValues } from '../../schema-registry/decoding/value-job.ts'
 import type { SchemaSource } from '../../schema-registry/format.ts'
 import type { Formats } from '../../schema-registry/formats.ts'
 import type { SchemaContent, SubjectSchema } from '../../schema-registry/model.ts'
@@ -41,6 +42,8 @@ export class MismatchError extends TypeError {}
 export type WriterSchema = Pick<SubjectSchema, 'id' | 'schemaType'> &
   Partial<Pick<SubjectSchema, 'subject' | 'ruleSet'>>
 
+type Payloads = Pick<EncodedValues, 'data' | 'ends'>
+
 /** Serializes JSON text with a schema, as Confluent's serializers do. Numbers stay exact. */
 export class SchemaSerializer<Schema extends WriterSchema = SubjectSchema> {
   readonly #warningKinds = new Set<string>()
@@ -73,26 +76,39 @@ export class SchemaSerializer<Schema extends WriterSchema = SubjectSchema> {
     texts: readonly string[],
     onWarning?: (index: number, message: string) => void,
   ): Promise<Buffer[]> {
-    const { formats, schema, source, message } = this
     const values: Buffer[] = []
+    for (const { data, ends } of await this.encode(texts, onWarning)) {
+      for (const [i, end] of ends.entries())
+        values.push(framed(this.schema.id, data.subarray(ends[i - 1] ?? 0, end)))
+    }
+    return values
+  }
+
+  /** Like {@link serialize}, but returns groups of concatenated payloads, without the schema id. */
+  async encode(
+    texts: readonly string[],
+    onWarning?: (index: number, message: string) => void,
+  ): Promise<Payloads[]> {
+    const { formats, schema, source, message } = this
+    const groups: Payloads[] = []
+    let count = 0
     do {
-      const job = texts.slice(values.length, jobEnd(texts, values.length))
+      const job = texts.slice(count, jobEnd(texts, count))
       const { data, ends, warnings, problem } = await formats.encode(
         schema.schemaType,
         source,
         job,
         message,
       )
-      if (problem !== undefined) throw new InvalidValueError(values.length + ends.length, problem)
+      if (problem !== undefined) throw new InvalidValueError(count + ends.length, problem)
       for (const warning of warnings.filter(({ kind }) => !this.#warningKinds.has(kind))) {
         this.#warningKinds.add(warning.kind)
-        onWarning?.(values.length + warning.index, warning.message)
+        onWarning?.(count + warning.index, warning.message)
       }
-      for (const [i, end] of ends.entries()) {
-        values.push(framed(schema.id, data.subarray(ends[i - 1] ?? 0, end)))
-      }
-    } while (values.length < texts.length)
-    return values
+      groups.push({ data, ends })
+      count += ends.length
+    } while (count < texts.length)
+    return groups
   }
 }
 

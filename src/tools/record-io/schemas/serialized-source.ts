@@ -1,5 +1,13 @@
 import { isUtf8 } from '../../../env/values.ts'
-import type { RecordSource, SourceRecord } from '../read/record-source.ts'
+import { framed } from '../../schema-registry/decoding/framing.ts'
+import { EventBlock } from '../read/event-block.ts'
+import {
+  chunksOf,
+  type RecordSource,
+  type SourceChunk,
+  type SourceRecord,
+  sourceOf,
+} from '../read/record-source.ts'
 import { schemaFields } from './field-types.ts'
 import {
   InvalidValueError,
@@ -9,6 +17,8 @@ import {
 } from './schema-serializer.ts'
 import { isStoredBytes } from './topic-schemas.ts'
 import { RowConverter } from './typed-cells.ts'
+
+type Serializer = SchemaSerializer<WriterSchema>
 
 /** Enough to keep the workers busy while the next chunk is parsed. */
 const CHUNKS_AHEAD = 3
@@ -21,42 +31,83 @@ const CHUNKS_AHEAD = 3
  */
 export function serializedSource(
   source: RecordSource,
-  serializer: SchemaSerializer<WriterSchema>,
+  serializer: Serializer,
   { readsAhead = true, keepsBytes = false } = {},
 ): RecordSource {
-  return async function* () {
-    const fields = await schemaFields(
-      serializer.schema.schemaType,
-      serializer.source,
-      serializer.message,
+  return sourceOf(async function* () {
+    const { schema, message } = serializer
+    const cells = new RowConverter(
+      await schemaFields(schema.schemaType, serializer.source, message),
     )
-    const rows = new RowConverter(fields)
-    const serialize = async (chunk: readonly SourceRecord[]): Promise<SourceRecord[]> => {
-      const present = chunk.filter(
-        (each) => each.record.value !== null && !(keepsBytes && isStoredBytes(each, 'value')),
-      )
-      const warnings = [...new Set(chunk.flatMap((each) => each.warnings ?? []))]
-      const warn = (warning: string): void => void warnings.push(warning)
-      const texts = present.map(({ at, cells, record: { value } }) => {
-        const text = cells ? rows.convert(at, cells()) : value!.toString()
-        // Invalid UTF-8 is decoded to this character.
-        if (!text.includes('\ufffd') || isUtf8(value!)) return text
-        throw new TypeError(`${at}.value is binary data, not JSON`)
-      })
-      const values = await serializer
-        .serialize(texts, (index, warning) => warn(`${present[index]!.at}: ${warning}`))
-        .catch((error: unknown) => {
-          if (!(error instanceof InvalidValueError)) throw error
-          throw new MismatchError(`${present[error.index]?.at}: ${error.message}`, { cause: error })
-        })
-      let next = 0
-      return chunk.map((each, i) => {
-        const value = each === present[next] ? values[next++]! : each.record.value
-        const record = { ...each.record, value }
-        return i === 0 ? { ...each, record, warnings } : { ...each, record }
-      })
-    }
-    yield* mapAhead(source(), serialize, readsAhead ? CHUNKS_AHEAD : 0)
+    const serialize = (chunk: SourceChunk): Promise<SourceChunk> =>
+      chunk instanceof EventBlock
+        ? serializeBlock(chunk.copy(), serializer, cells)
+        : serializeRecords(chunk, serializer, cells, keepsBytes)
+    yield* mapAhead(chunksOf(source), serialize, readsAhead ? CHUNKS_AHEAD : 0)
+  })
+}
+
+async function serializeRecords(
+  chunk: readonly SourceRecord[],
+  serializer: Serializer,
+  rows: RowConverter,
+  keepsBytes: boolean,
+): Promise<SourceRecord[]> {
+  const present = chunk.filter(
+    (each) => each.record.value !== null && !(keepsBytes && isStoredBytes(each, 'value')),
+  )
+  const warnings = [...new Set(chunk.flatMap((each) => each.warnings ?? []))]
+  const texts = present.map(({ at, cells, record: { value } }) => {
+    const text = cells ? rows.convert(at, cells()) : value!.toString()
+    // Invalid UTF-8 is decoded to this character.
+    if (!text.includes('\ufffd') || isUtf8(value!)) return text
+    throw new TypeError(`${at}.value is binary data, not JSON`)
+  })
+  const values = await withPlaces(
+    (index) => present[index]?.at,
+    warnings,
+    (onWarning) => serializer.serialize(texts, onWarning),
+  )
+  let next = 0
+  return chunk.map((each, i) => {
+    const value = each === present[next] ? values[next++]! : each.record.value
+    const record = { ...each.record, value }
+    return i === 0 ? { ...each, record, warnings } : { ...each, record }
+  })
+}
+
+/** The values of a block are always JSON, so none is a tombstone or keeps its bytes. */
+async function serializeBlock(
+  block: EventBlock,
+  serializer: Serializer,
+  rows: RowConverter,
+): Promise<EventBlock> {
+  const { records, cellsOf } = block
+  const texts = records
+    .rows()
+    .map((row) =>
+      cellsOf ? rows.convert(records.placeOf(row)!, cellsOf(row)) : records.valueTextOf(row),
+    )
+  const warnings = [...block.warnings]
+  const groups = await withPlaces(records.placeOf, warnings, (onWarning) =>
+    serializer.encode(texts, onWarning),
+  )
+  const serialized = block.withValues(framed(serializer.schema.id, Buffer.alloc(0)), groups)
+  serialized.warnings = warnings
+  return serialized
+}
+
+/** Adds the place of a value to the warnings and errors of its serialization. @throws MismatchError */
+async function withPlaces<T>(
+  placeOf: (index: number) => string | undefined,
+  warnings: string[],
+  serialize: (onWarning: (index: number, message: string) => void) => Promise<T>,
+): Promise<T> {
+  try {
+    return await serialize((index, message) => warnings.push(`${placeOf(index)}: ${message}`))
+  } catch (error) {
+    if (!(error instanceof InvalidValueError)) throw error
+    throw new MismatchError(`${placeOf(error.index)}: ${error.message}`, { cause: error })
   }
 }
 

@@ -108,17 +108,34 @@ export class PackedRecords {
    */
   endRow(position: number, source = Number.NaN): void {
     const at = NUMBERS_PER_ROW * this.count++
-    if (at === this.#numbers.length) {
-      const larger = new Float64Array(Math.max(NUMBERS_PER_ROW, 4 * at))
-      larger.set(this.#numbers)
-      this.#numbers = larger
-    }
+    if (at === this.#numbers.length) this.#growNumbers(at + NUMBERS_PER_ROW)
     const numbers = this.#numbers
     numbers[at + END] = this.content.length
     numbers[at + PARTITION] = Number.NaN
     numbers[at + TIMESTAMP] = Number.NaN
     numbers[at + SOURCE] = source
     numbers[at + POSITION] = position
+  }
+
+  /** Adds all rows of other records. @param firstPosition the first of their new positions (default: unchanged) */
+  addAll(other: PackedRecords, firstPosition?: number): void {
+    const { content, count: firstRow } = this
+    const offset = content.length
+    content.appendRange(other.content.bytes, 0, other.content.length)
+    this.count += other.count
+    if (this.#numbers.length < NUMBERS_PER_ROW * this.count)
+      this.#growNumbers(NUMBERS_PER_ROW * this.count)
+    const numbers = this.#numbers
+    numbers.set(
+      other.#numbers.subarray(0, NUMBERS_PER_ROW * other.count),
+      NUMBERS_PER_ROW * firstRow,
+    )
+    for (let index = 0; index < other.count; index++) {
+      const at = NUMBERS_PER_ROW * (firstRow + index)
+      numbers[at + END]! += offset
+      if (firstPosition !== undefined) numbers[at + POSITION] = firstPosition + index
+    }
+    for (const row of other.compressed) this.compressed.add(firstRow + row)
   }
 
   startOf(row: number): number {
@@ -153,6 +170,33 @@ export class PackedRecords {
     this.#numbers[NUMBERS_PER_ROW * row + PARTITION] = partition
   }
 
+  setTimestamp(row: number, timestamp: number): void {
+    this.#numbers[NUMBERS_PER_ROW * row + TIMESTAMP] = timestamp
+  }
+
+  /** Returns the position after a record's key. */
+  keyEndOf(row: number): number {
+    const reader = this.#readerOf(row)
+    const length = reader.varint()
+    return reader.position + Math.max(0, length)
+  }
+
+  /** Decodes a record's value as UTF-8. */
+  valueTextOf(row: number): string {
+    const reader = this.#readerOf(row)
+    reader.skip(Math.max(0, reader.varint()))
+    const length = reader.varint()
+    return reader.buffer.toString(undefined, reader.position, reader.position + length)
+  }
+
+  /** Returns the size of a record's key and value, without their lengths. */
+  dataSizeOf(row: number): number {
+    const reader = this.#readerOf(row)
+    const keySize = Math.max(0, reader.varint())
+    reader.skip(keySize)
+    return keySize + Math.max(0, reader.varint())
+  }
+
   hasKey(row: number): boolean {
     return this.#readerOf(row).varint() >= 0
   }
@@ -185,6 +229,12 @@ export class PackedRecords {
       timestamp: this.timestampOf(row),
     }
     return this.compressed.has(row) ? { ...record, isCompressed: true } : record
+  }
+
+  #growNumbers(minLength: number): void {
+    const larger = new Float64Array(Math.max(minLength, 4 * this.#numbers.length))
+    larger.set(this.#numbers)
+    this.#numbers = larger
   }
 
   #readerOf(row: number): VarintReader {

@@ -7,13 +7,14 @@ import { requireNoWriteRule } from '../../schema-registry/contracts.ts'
 import { encodedData, setSchemaId } from '../../schema-registry/decoding/framing.ts'
 import type { SchemaRegistry } from '../../schema-registry/registry.ts'
 import { unlessAbsent } from '../../schema-registry/registry-error.ts'
-import type { RecordSource } from '../read/record-source.ts'
+import { EventBlock } from '../read/event-block.ts'
+import { chunksOf, type RecordSource, type SourceRecord } from '../read/record-source.ts'
 import { ExportedSchemas } from '../schemas/exported-schemas.ts'
 import type { RenumberingChoice } from '../schemas/schema-id-evidence.ts'
 import { isLocal, SchemaImport, type SchemaTarget } from '../schemas/schema-import.ts'
 import type { Expiry } from './expiry.ts'
 import type { FailedWrite } from './failure-report.ts'
-import type { PackedSource } from './packed-records.ts'
+import type { PackedSource, RecordContent } from './packed-records.ts'
 import { packed, unpacked } from './packed-source.ts'
 import { RecordSummary, type TopicConfigs, validatedParts } from './record-summary.ts'
 import type { ValidationOptions } from './topic-validation.ts'
@@ -61,6 +62,9 @@ export interface WriteOptions {
   readonly onWritten?: (batches: readonly ProducedBatch[]) => void
 }
 
+const hasPlainKey = (record: RecordContent): boolean =>
+  record.key !== null && encodedData(record, 'key') === undefined
+
 /**
  * Loads records in two passes, so that an invalid input writes nothing and a large one needs little
  * memory. Call {@link read}, {@link check}, {@link checkSchemas}, {@link validate},
@@ -91,23 +95,9 @@ export class RecordImport {
   /** Reads and validates the whole input. @throws TypeError */
   static async read(source: RecordSource, onRead?: (count: number) => void): Promise<RecordImport> {
     const input = new RecordImport(source)
-    for await (const chunk of source()) {
-      for (const {
-        at,
-        topic,
-        record,
-        schemas,
-        avroSchema,
-        partitionCount,
-        warnings = [],
-      } of chunk) {
-        input.#summaryOf(topic).add(at, record, partitionCount)
-        input.#hasPartitions ||= record.partition !== undefined
-        input.hasPlainKeys ||= record.key !== null && encodedData(record, 'key') === undefined
-        for (const warning of warnings) input.#warnings.add(warning)
-        if (schemas !== undefined) input.schemas.add(at, schemas)
-        if (avroSchema !== undefined) input.#avroSchemas.set(topic, { schema: avroSchema })
-      }
+    for await (const chunk of chunksOf(source)) {
+      if (chunk instanceof EventBlock) input.#addBlock(chunk)
+      else for (const each of chunk) input.#addRecord(each)
       onRead?.(input.count)
     }
     return input
@@ -119,6 +109,26 @@ export class RecordImport {
     input.packed = source
     for await (const each of source()) input.#summaryOf(each.topic).addRows(each)
     return input
+  }
+
+  #addRecord(source: SourceRecord): void {
+    const { at, topic, record, schemas, avroSchema, partitionCount, warnings = [] } = source
+    this.#summaryOf(topic).add(at, record, partitionCount)
+    this.#hasPartitions ||= record.partition !== undefined
+    this.hasPlainKeys ||= hasPlainKey(record)
+    for (const warning of warnings) this.#warnings.add(warning)
+    if (schemas !== undefined) this.schemas.add(at, schemas)
+    if (avroSchema !== undefined) this.#avroSchemas.set(topic, { schema: avroSchema })
+  }
+
+  #addBlock({ topic, records, warnings }: EventBlock): void {
+    if (records.count === 0) return
+    const rows = records.rows()
+    this.#summaryOf(topic).addRows({ records, rows })
+    this.hasPlainKeys ||= rows.some(
+      (row) => records.hasKey(row) && hasPlainKey(records.recordAt(row)),
+    )
+    for (const warning of warnings) this.#warnings.add(warning)
   }
 
   #summaryOf(topic: string): RecordSummary {
@@ -290,6 +300,7 @@ export class RecordImport {
   #withFinalIds(source: RecordSource): RecordSource {
     const schemaImport = this.#schemaImport
     const avroSchemas = this.#avroSchemas
+    if (schemaImport === undefined && avroSchemas.size === 0) return source
     return async function* () {
       for await (const chunk of source()) {
         const adapted = (await schemaImport?.adapt(chunk)) ?? chunk

@@ -58,10 +58,7 @@ export class RecordSummary {
     this.#partition.add(at, partition)
     this.#partitionCount.add(at, partitionCount)
     if (key === null) this.#keylessAt ??= at
-    if (timestamp !== -1) {
-      this.#timestamp.add(at, timestamp)
-      this.#negatedTimestamp.add(at, -timestamp)
-    }
+    this.#addTimestamp(at, timestamp)
     if (!isCompressed) this.#plainBytes += (key?.length ?? 0) + (record.value?.length ?? 0)
     const bound = sizeBound(record)
     if (!isCompressed && bound <= this.#largestBound) return
@@ -72,17 +69,28 @@ export class RecordSummary {
     }
   }
 
-  /** Adds records that have valid partitions and no timestamps. It decodes only those that may be extremes. */
-  addRows({ records, rows }: TopicRows): void {
+  /** Adds records that have valid partitions. It decodes only those that may be extremes. */
+  addRows({ records, rows }: Omit<TopicRows, 'topic'>): void {
     for (const row of rows) {
       const isCompressed = records.compressed.size > 0 && records.compressed.has(row)
       const isLargest = !isCompressed && records.sizeOf(row) > this.#largestRow
       const isFirstKeyless = this.#keylessAt === undefined && !records.hasKey(row)
       if (isLargest) this.#largestRow = records.sizeOf(row)
-      if (isCompressed || isLargest || isFirstKeyless)
+      if (isCompressed || isLargest || isFirstKeyless) {
         this.add(records.placeOf(row)!, records.recordAt(row))
-      else this.count++
+        continue
+      }
+      this.count++
+      this.#plainBytes += records.dataSizeOf(row)
+      const timestamp = records.timestampOf(row)
+      if (timestamp !== undefined) this.#addTimestamp(records.placeOf(row)!, timestamp)
     }
+  }
+
+  #addTimestamp(at: string, timestamp: number): void {
+    if (timestamp === -1) return
+    this.#timestamp.add(at, timestamp)
+    this.#negatedTimestamp.add(at, -timestamp)
   }
 
   get hasTimestamps(): boolean {

@@ -1,4 +1,5 @@
-import type { RecordSource, SourceRecord } from '../read/record-source.ts'
+import { EventBlock } from '../read/event-block.ts'
+import { chunksOf, type RecordSource, type SourceChunk, sourceOf } from '../read/record-source.ts'
 import { PackedRecords, type PackedSource } from './packed-records.ts'
 import { type PlacedRecords, RecordPacker, topicRowsOf, unpacked } from './packed-source.ts'
 import type { ReadPacked, RecordSpool } from './record-spool.ts'
@@ -6,8 +7,9 @@ import type { ReadPacked, RecordSpool } from './record-spool.ts'
 /** A larger input is parsed again, because the temporary directory may be in memory. */
 const MAX_BYTES = 1024 * 1024 * 1024
 
-const hasSchema = ({ schemas, avroSchema }: SourceRecord): boolean =>
-  schemas !== undefined || avroSchema !== undefined
+const hasSchemas = (chunk: SourceChunk): boolean =>
+  !(chunk instanceof EventBlock) &&
+  chunk.some(({ schemas, avroSchema }) => schemas !== undefined || avroSchema !== undefined)
 
 /**
  * Serves the later passes over an input from a spool, unless it is too large or has schemas. Those passes have only
@@ -27,10 +29,11 @@ export class RetainedSource {
     this.maxBytes = maxBytes
   }
 
-  readonly source: RecordSource = () =>
-    this.packed ? unpacked(this.packed)() : this.#readAndRetain()
+  readonly source: RecordSource = sourceOf(() =>
+    this.packed ? unpacked(this.packed)() : this.#readAndRetain(),
+  )
 
-  async *#readAndRetain(): AsyncGenerator<readonly SourceRecord[]> {
+  async *#readAndRetain(): AsyncGenerator<SourceChunk> {
     const packer = new RecordPacker()
     const blocks: ReadPacked<Omit<PlacedRecords, 'records'>>[] = []
     let bytes = 0
@@ -44,12 +47,24 @@ export class RetainedSource {
         this.#fits = false
       }
     }
-    for await (const chunk of this.input()) {
-      this.#fits &&= !chunk.some(hasSchema)
-      if (this.#fits) for (const each of packer.add(chunk)) await retain(each)
-      yield chunk
+    // The next records are read while the previous ones are stored.
+    let storing = Promise.resolve()
+    const startRetaining = async (all: Iterable<PlacedRecords>): Promise<void> => {
+      for (const each of all) {
+        await storing
+        storing = retain(each)
+      }
     }
-    if (this.#fits) for (const each of packer.flush()) await retain(each)
+    try {
+      for await (const chunk of chunksOf(this.input)) {
+        this.#fits &&= !hasSchemas(chunk)
+        if (this.#fits) await startRetaining(packer.add(chunk))
+        yield chunk
+      }
+      if (this.#fits) await startRetaining(packer.flush())
+    } finally {
+      await storing
+    }
     if (!this.#fits) return
     this.packed = async function* () {
       const records = new PackedRecords()

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import * as fc from 'fast-check'
 import { t } from '#tap'
-import { JsonScanner } from '../../../../src/tools/record-io/json/json-scanner.ts'
+import { JsonScanner, removeSpaces } from '../../../../src/tools/record-io/json/json-scanner.ts'
 import { EXACT_JSON } from '../../../../src/tools/record-io/values/exact-records.ts'
 import { textOf } from '../../../../src/tools/record-io/values/operand.ts'
 import { isObject, parseJson, printJson } from '../../../../src/util/json.ts'
@@ -35,8 +35,13 @@ t.test('the scanner agrees with the parsers on all text that it accepts', async 
   const property = fc.property(fc.oneof(json, damaged), (text) => {
     const bytes = Buffer.from(text)
     if (!scanner.scan(bytes)) return
-    const compact = scanner.withoutSpaces(bytes)
-    const scalar = scanner.memberScalar(bytes)
+    if (scanner.hasMember) scanner.findScalar(bytes)
+    const scalar = scanner.hasMember
+      ? bytes.toString('utf8', scanner.scalarStart, scanner.scalarEnd)
+      : ''
+    const compact = scanner.hasSpaces
+      ? bytes.subarray(0, removeSpaces(bytes, 0, bytes.length))
+      : bytes
     accepted++
     const [exact, native] = [parseJson(text, EXACT_JSON), JSON.parse(text)]
     assert.equal(String(compact), printJson(exact))
@@ -44,8 +49,21 @@ t.test('the scanner agrees with the parsers on all text that it accepts', async 
     scanner.scan(compact)
     const member = isObject(exact) ? exact.get('a') : undefined
     assert.equal(scanner.memberText(compact), member === undefined ? member : printJson(member))
-    if (scalar !== undefined) assert.equal(String(scalar), textOf(member!))
+    if (scalar !== '') assert.equal(scalar, textOf(member!))
   })
   await fc.assert(property, { seed: 1, numRuns: 5000 })
   t.ok(accepted > 1500, `${accepted} texts take the fast path`)
+})
+
+t.test('the scanner follows a path, unless a top-level key may be its text', async (t) => {
+  const memberOf = (text: string): string | undefined => {
+    const scanner = new JsonScanner(['a', 'b'])
+    const bytes = Buffer.from(text)
+    assert(scanner.scan(bytes))
+    return scanner.memberText(bytes)
+  }
+  t.equal(memberOf('{"b":1,"a":{"a":{"b":2},"b":3,"c.d":4},"c":{"b":5}}'), '3')
+  t.equal(memberOf('{"a":[{"b":1}]}'), undefined)
+  t.equal(memberOf('{"a":{"b":1},"A.B":2}'), undefined)
+  t.equal(memberOf('{"a[\'b\']":2,"a":{"b":1}}'), undefined)
 })

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { setImmediate } from 'node:timers/promises'
 import * as fc from 'fast-check'
 import { t } from '#tap'
 import type {
@@ -61,5 +62,25 @@ t.test(
       addPacked: () => Promise.reject(new Error('ENOSPC')),
     })
     t.equal(await countPasses([[row!]], undefined, full), 4)
+  },
+)
+
+t.test(
+  'records stay intact while a slow spool stores them and the next ones are read',
+  async (t) => {
+    // Each topic starts a new block.
+    const chunks = ['a', 'b', 'c', 'd'].map((topic) => {
+      const content = { key: null, value: Buffer.from(topic), headers: [] }
+      return [
+        { at: topic, topic, record: { ...content, partition: undefined, timestamp: undefined } },
+      ]
+    })
+    const spool = new RecordSpool()
+    const addPacked = spool.addPacked.bind(spool)
+    spool.addPacked = async (records, details) => {
+      await setImmediate()
+      return addPacked(records, details)
+    }
+    t.equal(await countPasses(chunks, undefined, spool), 2)
   },
 )
