@@ -41,6 +41,7 @@ const page = await newPage(t)
 t.teardown(() => cluster.close())
 // With an authorizer, the first URL must have the token.
 await page.goto(cluster.consoleUrl!)
+await page.locator('header .kafka').waitFor()
 
 const pathOf = (request: Request): string => new URL(request.url()).pathname
 const isContent = (request: Request): boolean =>
