@@ -13,10 +13,6 @@ export interface RouteOptions {
   readonly timeoutMs?: number
   /** Selects the errors of a response after which the request is repeated (default: `isRetriable`). */
   readonly isRetriable?: ErrorTest
-  /** Called after each attempt that has failed after its node was found. It may have taken effect. */
-  readonly onFailedAttempt?: (error: unknown) => void
-  /** Tests whether a retry is useless, although the response has a retriable error. */
-  readonly isFinal?: (response: unknown) => boolean
   /** Ends the retries if the topic no longer has this id. */
   readonly topicId?: string | undefined
 }
@@ -47,6 +43,13 @@ export interface Brokers {
   /** Set if `clients` omits the brokers in other processes, which `leader` still reaches. */
   readonly isLocalOnly?: boolean
   leader(topic: string, partition: number, options?: RouteOptions): RequestClient
+  /**
+   * Returns the leader of the last metadata, without retries, and as the same client for all its partitions. It is
+   * absent for brokers in this process, like `requireTopic`.
+   */
+  knownLeader?(topic: string, partition: number): RequestClient | undefined
+  /** Refreshes a topic's metadata. @throws KafkaError */
+  requireTopic?(topic: string): Promise<unknown>
   /** Implements `queryPartition`. It is absent for brokers in this process. */
   queryLeader?<Item extends TopicPartition, Result>(
     query: PartitionQuery<Item, Result>,
@@ -56,7 +59,7 @@ export interface Brokers {
   /** @param key a group id or transactional id */
   coordinator(kind: CoordinatorKind, key: string): RequestClient
   /** Repeats an operation while the cluster fails over. It is absent for brokers in this process. */
-  withFailover?<T>(attempt: () => Promise<T>): Promise<T>
+  withFailover?<T>(attempt: () => Promise<T>, shouldRetry?: ErrorTest): Promise<T>
   /** Resolves when the coordinators have loaded all groups. */
   waitForGroupsLoaded(): Promise<void>
   /** Resolves when every broker has applied the metadata committed so far. */

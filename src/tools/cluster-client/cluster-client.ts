@@ -107,6 +107,7 @@ export class ClusterClient implements Brokers {
   readonly #brokers = new Map<number, BrokerAddress>()
   /** Cached node ids of partition leaders and coordinators. An error evicts the entry. */
   readonly #routes = new Map<string, number>()
+  readonly #leaders = new Map<number, RequestClient>()
   readonly #topicIds = new Map<string, string>()
   /** By node id and query. An entry is removed when it is idle. */
   readonly #combiners = new Map<string, RequestCombiner<TopicPartition, unknown>>()
@@ -249,6 +250,12 @@ export class ClusterClient implements Brokers {
     return this.#routed(partitionKey(topic, partition), options, async () => {
       return requireLeader(await this.requireTopic(topic, options.topicId), partition)
     })
+  }
+
+  knownLeader(topic: string, partition: number): RequestClient | undefined {
+    const nodeId = this.#routes.get(partitionKey(topic, partition))
+    if (nodeId === undefined) return undefined
+    return this.#leaders.getOrInsertComputed(nodeId, () => this.broker(nodeId))
   }
 
   queryLeader<Item extends TopicPartition, Result>(
@@ -490,7 +497,6 @@ export class ClusterClient implements Brokers {
       this.#routes.set(routeKey, nodeId)
       try {
         const response = await send(nodeId)
-        if (options.isFinal?.(response)) return response
         const errors = errorCodesIn(response).map((code) => namedError(routeKey, code))
         const retriable = errors.find(isRetriableResponse)
         if (retriable !== undefined) throw retriable
@@ -498,7 +504,6 @@ export class ClusterClient implements Brokers {
       } catch (error) {
         if (isRetriableResponse(error)) responseError = error
         this.#routes.delete(routeKey)
-        options.onFailedAttempt?.(error)
         throw error
       }
     }

@@ -25,7 +25,7 @@ export interface ProduceOptions {
   readonly acks?: number
   /** Maximum time in ms that the broker waits for replication (`request.timeout.ms`). */
   readonly timeoutMs?: number
-  readonly transactionalId?: string
+  readonly transactionalId?: string | undefined
 }
 
 /** One encoded batch per partition. */

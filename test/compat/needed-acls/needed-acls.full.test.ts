@@ -17,7 +17,7 @@ import {
   startApacheKafka,
   tools,
 } from '../../support/apache-kafka/apache-kafka.ts'
-import { kafkaAt } from '../../support/client/kafka-fixture.ts'
+import { kafkaAt, produceTo } from '../../support/client/kafka-fixture.ts'
 import { compileJava, javaCommand, kill } from '../../support/clients/java.ts'
 import { freePorts } from '../../support/ports.ts'
 import { run } from '../../support/run.ts'
@@ -84,7 +84,7 @@ const denialsOf = (user: string): readonly string[] =>
 
 async function createTopics(user: string): Promise<void> {
   for (const name of [`${user}.in`, `${user}.out`]) await admin.createTopic({ name, partitions: 1 })
-  await admin.produce(`${user}.in`, [{ key: 'k', value: 'v' }])
+  await produceTo(admin, `${user}.in`, [{ key: 'k', value: 'v' }])
 }
 
 /** Runs a service on samsa, and returns its ACLs and the script that creates them. */

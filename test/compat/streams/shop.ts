@@ -4,7 +4,7 @@ import { systemRandom } from '../../../src/env/random.ts'
 import { systemClock } from '../../../src/env/time/clock.ts'
 import { KafkaOperations } from '../../../src/tools/cli/context/kafka-operations.ts'
 import { ClusterClient } from '../../../src/tools/cluster-client/cluster-client.ts'
-import { readTopic } from '../../support/client/kafka-fixture.ts'
+import { produceTo, readTopic } from '../../support/client/kafka-fixture.ts'
 import type { Teardown } from '../../support/teardown.ts'
 import { until } from '../../support/until.ts'
 
@@ -64,7 +64,7 @@ export class Shop {
 
   async #produce(topic: TopicName, at: number[], record: (i: number) => [string, string]) {
     const records = at.map(record).map(([key, value]) => ({ key, value }))
-    await this.kafka.produce(`${this.name}-${topic}`, records)
+    await produceTo(this.kafka, `${this.name}-${topic}`, records)
   }
 
   /** Whether a transaction of the application has written something that isn't committed. */

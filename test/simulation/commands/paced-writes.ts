@@ -6,6 +6,7 @@ import { type CommandProcess, INTERRUPTED, samsa } from './command-process.ts'
 import { HARMLESS, OUTAGES, WRITE_FAULTS } from './disturbances.ts'
 import { DisturbedRun, EXACT, REPORTED } from './disturbed-run.ts'
 import { type LoggedRecord, ModelTopic, randomShape } from './model-topic.ts'
+import { PARTIAL_FAULTS } from './partial-writes.ts'
 import { adviceOf } from './writes.ts'
 
 const PACED = 'a record leaves when it is due, and has its new time'
@@ -28,8 +29,7 @@ interface PacedInput {
   readonly recordAt: (index: number) => Expected
   /** Infinite if only Ctrl-C ends the command. */
   readonly count: number
-  /** The ids of the lines, if a failure has a resume token. */
-  readonly lineIds?: readonly number[] | undefined
+  readonly hasResumeToken?: boolean
   /** Whether the field `at` must equal the timestamp. */
   readonly hasTimeField: boolean
 }
@@ -98,7 +98,7 @@ function replay(run: DisturbedRun): PacedInput {
       ? speedRecords(events, speed)
       : (index) => ({ id: index % events.length, dueMs: (1000 * index) / rate }),
     count: Math.min(num ?? Number.POSITIVE_INFINITY, isLoop ? Infinity : events.length),
-    lineIds: isLoop ? undefined : lines.map(({ id }) => id),
+    hasResumeToken: !isLoop,
     hasTimeField,
   }
 }
@@ -138,6 +138,7 @@ export async function simulatePacedWrite(cluster: CommandCluster): Promise<strin
     await run.addOneOf(OUTAGES, 0.5)
     await run.addEachOf(HARMLESS, 0.25)
     await run.addOneOf(WRITE_FAULTS, 0.5)
+    if (cluster.variation.chance(0.4)) await run.addOneOf(PARTIAL_FAULTS, 1)
   }
   const isDisturbed = run.events.length > 0
   if (isDisturbed) run.allowWarning(/behind --(rate|speed)/)
@@ -219,18 +220,14 @@ async function checkFailure(
   input: PacedInput,
   log: readonly LoggedRecord[],
 ): Promise<void> {
-  const { lineIds } = input
-  if (lineIds === undefined) {
-    const report = /\((\d+)(?: of \d+)? records were written(?:, and possibly (\d+) more)?\)/
+  if (!input.hasResumeToken) {
+    const report = /\((\d+)(?: of \d+)? records were written(?:, and possibly up to (\d+) more)?\)/
     const [, written = 0, possible = 0] = report.exec(first.stderr) ?? []
-    const isTrue = [Number(written), Number(written) + Number(possible)].includes(log.length)
+    const isTrue = log.length >= Number(written) && log.length <= Number(written) + Number(possible)
     assertInvariant(REPORTED, isTrue, () => `the topic has ${log.length} records`)
     return
   }
-  const token = adviceOf(first, (place) => {
-    const id = lineIds[Number(place.slice('line '.length)) - 1]
-    return log.some((each) => idIn(each) === id)
-  })
+  const token = adviceOf(first)
   const args = token ? [...input.args, `--resume=${token}`] : input.args
   const second = await samsa(run.cluster, args, input.stdin)
   assertInvariant(REPORTED, second.exitCode === 0, () => second.stderr)

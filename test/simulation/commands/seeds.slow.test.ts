@@ -7,6 +7,7 @@ import { ARCHIVE_SELECTIONS } from './archive.ts'
 import { CommandCluster } from './cluster.ts'
 import { HARMLESS, OUTAGES, READ_FAULTS, TOPIC_CHANGES, WRITE_FAULTS } from './disturbances.ts'
 import { simulatePacedWrite } from './paced-writes.ts'
+import { PARTIAL_FAULTS } from './partial-writes.ts'
 import { UNREADABLE_TOPICS } from './several-topics.ts'
 import { simulateCommand } from './simulation.ts'
 
@@ -35,6 +36,7 @@ t.test(`commands are exact or report the difference, seeds ${from} to ${to}`, as
     READ_FAULTS,
     TOPIC_CHANGES,
     WRITE_FAULTS,
+    PARTIAL_FAULTS,
     UNREADABLE_TOPICS,
     ARCHIVE_SELECTIONS,
   ].flatMap(Object.keys)

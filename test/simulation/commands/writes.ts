@@ -6,6 +6,7 @@ import { type CommandProcess, samsa } from './command-process.ts'
 import { HARMLESS, OUTAGES, WRITE_FAULTS } from './disturbances.ts'
 import { DisturbedRun, EXACT, REPORTED } from './disturbed-run.ts'
 import { idOf, type LoggedRecord, ModelTopic, randomShape } from './model-topic.ts'
+import { PARTIAL_FAULTS } from './partial-writes.ts'
 import { allowTimeWarnings, checkLateCount, checkOmittedCount, createSource } from './reads.ts'
 import { randomSelection } from './selection.ts'
 import {
@@ -18,10 +19,7 @@ import {
   openTransaction,
 } from './whole-selection.ts'
 
-interface InputRecord extends Pick<LoggedRecord, 'key' | 'value'> {
-  /** The record's name in messages. */
-  readonly place: string
-}
+type InputRecord = Pick<LoggedRecord, 'key' | 'value'>
 
 interface Input {
   readonly args: readonly string[]
@@ -39,7 +37,7 @@ interface Input {
 
 function lines({ cluster, topic }: DisturbedRun): InputRecord[] {
   const length = 1 + cluster.random.int(120)
-  return Array.from({ length }, (_, i) => ({ ...topic.nextRecord(), place: `line ${i + 1}` }))
+  return Array.from({ length }, () => topic.nextRecord())
 }
 
 export const WRITE_COMMANDS: Readonly<Record<string, (run: DisturbedRun) => Promise<Input>>> = {
@@ -73,9 +71,7 @@ export const WRITE_COMMANDS: Readonly<Record<string, (run: DisturbedRun) => Prom
         checkOmittedCount(selection, stderr)
       },
       args: ['resend', 'source', '--to=target', ...selection.args],
-      records: selection.records.map((each) => {
-        return { ...each, place: `offset ${each.offset} of source-${each.partition}` }
-      }),
+      records: selection.records,
       grow: async () => {
         const { length } = source.written
         await source.fill(3)
@@ -105,6 +101,7 @@ export async function simulateWrite(
   const input = await WRITE_COMMANDS[name]!(run)
   await run.addEachOf(HARMLESS, 0.25)
   await run.addOneOf(WRITE_FAULTS, 0.5)
+  if (cluster.variation.chance(0.6)) await run.addOneOf(PARTIAL_FAULTS, 1)
   const first = await run.start([...input.args, ...flagsOf(completeness)], input.stdin)
   await run.finish()
   if (input.isReversed) {
@@ -120,10 +117,7 @@ export async function simulateWrite(
     return run.events
   }
   const log = await target.log()
-  const token = adviceOf(first, (place) => {
-    const { value } = input.records.find((each) => each.place === place)!
-    return log.some((each) => each.value === value)
-  })
+  const token = adviceOf(first)
   const optional = (token && (await input.grow?.())) || []
   const args = token ? [...first.args, `--resume=${token}`] : first.args
   let last = isIncomplete(first) ? first : await samsa(cluster, args, input.stdin)
@@ -142,16 +136,9 @@ export async function simulateWrite(
   return [...run.events, 'a resumed write']
 }
 
-/** Chooses a resume token as the error advises. Without one, the command is simply repeated. */
-export function adviceOf(
-  { stderr }: CommandProcess,
-  isWritten: (place: string) => boolean,
-): string | undefined {
-  const [ifMissing, ifWritten] = [...stderr.matchAll(/--resume (\S+)/g)].map(([, token]) => token)
-  if (ifWritten === undefined) return ifMissing
-  const place = /the batch that ends with (.*) may also have been written/.exec(stderr)![1]
-  return isWritten(place!) ? ifWritten : ifMissing
-}
+/** Returns the resume token of an error. Without one, the command is simply repeated. */
+export const adviceOf = ({ stderr }: CommandProcess): string | undefined =>
+  /--resume (\S+)/.exec(stderr)?.[1]
 
 function checkTarget(
   invariant: string,

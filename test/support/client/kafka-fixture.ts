@@ -11,6 +11,9 @@ import { type RecordModel, recordModel } from '../../../src/tools/admin/models.t
 import { partitionViews } from '../../../src/tools/admin/partitions.ts'
 import { LazyConnections } from '../../../src/tools/cli/context/connections.ts'
 import type { KafkaOperations } from '../../../src/tools/cli/context/kafka-operations.ts'
+import type { RecordSeed } from '../../../src/tools/record-io/values/record-seed.ts'
+import { PackedRecords } from '../../../src/tools/record-io/write/packed-records.ts'
+import { prepareRecord, writeAll } from '../../../src/tools/record-io/write/produce-records.ts'
 import type { Teardown } from '../teardown.ts'
 import { until } from '../until.ts'
 
@@ -70,4 +73,18 @@ export async function readTopic(
   const partitions = async () => (await partitionViews(brokers, [name])).get(name)!
   const topic = new TopicRecords({ name, partitions }, () => brokers, brokers.clock)
   return (await topic.all()).map(recordModel)
+}
+
+/** Produces records as the commands do. The topic may be created automatically. */
+export async function produceTo(
+  kafka: KafkaOperations,
+  name: string,
+  records: readonly RecordSeed[],
+) {
+  const topic = { name, partitions: await kafka.partitionCount(name) }
+  const packed = PackedRecords.of(records.map((each) => prepareRecord('record', each)))
+  return writeAll(kafka.brokers, topic, packed, {
+    nowMs: Date.now,
+    producer: await kafka.newProducer(),
+  })
 }

@@ -175,11 +175,7 @@ export class LazyConnections implements Connections {
     const { text, addresses, options } = await this.#target()
     try {
       const brokers = await ClusterClient.connect(addresses, options)
-      return new KafkaOperations(
-        brokers,
-        options.clock,
-        () => this.virtualMs ?? options.clock.now(),
-      )
+      return new KafkaOperations(brokers, options.clock)
     } catch (error) {
       const hint = unreachableHint(text, this.option('bootstrap') !== undefined)
       if (!(error instanceof UnreachableError) || hint === undefined) throw error

@@ -34,22 +34,9 @@ import { type ClusterClient, unknownPartitionError } from '../../cluster-client/
 import { partitionsOf, requireKnown, topicError } from '../../cluster-client/metadata.ts'
 import type { Of } from '../../http/schema.ts'
 import { PURGE_NEEDS_DELETE_POLICY } from '../../protocol-reference/error-remedies.ts'
-import type { RecordSeed } from '../../record-io/values/record-seed.ts'
-import { IdempotentProducer } from '../../record-io/write/idempotent-producer.ts'
-import { PackedRecords } from '../../record-io/write/packed-records.ts'
-import { prepareRecord } from '../../record-io/write/produce-records.ts'
-import {
-  Partitioner,
-  type PartitionRows,
-  type ProducedBatch,
-  TopicWriter,
-  type TrackBatch,
-} from '../../record-io/write/topic-writer.ts'
 
 export type TopicToCreate = Of<typeof NewTopic> & { readonly replicationFactor?: number }
 
-/** Maximum time to wait for a topic to be auto-created. */
-const CREATION_TIMEOUT_MS = 3000
 const DONE = { done: true }
 
 /**
@@ -58,16 +45,13 @@ const DONE = { done: true }
  */
 export class KafkaOperations {
   readonly #admin: Admin
-  #producer: IdempotentProducer | undefined
   readonly brokers: ClusterClient
-  /** Used for timeouts and record timestamps. */
+  /** Used for timeouts. */
   private readonly clock: Clock
-  private readonly recordTimeMs
 
-  constructor(brokers: ClusterClient, clock: Clock, recordTimeMs = (): number => clock.now()) {
+  constructor(brokers: ClusterClient, clock: Clock) {
     this.brokers = brokers
     this.clock = clock
-    this.recordTimeMs = recordTimeMs
     this.#admin = new Admin(() => brokers)
   }
 
@@ -202,38 +186,9 @@ export class KafkaOperations {
     )
   }
 
-  async produce(name: string, records: readonly RecordSeed[]) {
-    const packed = PackedRecords.of(records.map((each, i) => prepareRecord(`records[${i}]`, each)))
-    await this.produceRows(name, (count) => [new Partitioner(count).divide(packed, packed.rows())])
-    return { produced: records.length }
-  }
-
-  /**
-   * Produces records, and returns their partitions and offsets.
-   *
-   * @param divide receives the topic's partition count. Each of its results is written before the next is requested.
-   */
-  async produceRows(
-    name: string,
-    divide: (partitions: number) => Iterable<readonly PartitionRows[]>,
-    track?: TrackBatch,
-  ): Promise<readonly ProducedBatch[]> {
-    const topic = { name, partitions: await this.partitionCount(name, CREATION_TIMEOUT_MS) }
-    const producer =
-      this.#producer ??
-      (await this.brokers.withFailover(() => IdempotentProducer.create(this.#admin)))
-    // After a failure the next sequence number is unknown, so the producer cannot be reused.
-    this.#producer = undefined
-    const identify = producer.identify.bind(producer)
-    const writer = new TopicWriter(this.brokers, topic, this.recordTimeMs, identify)
-    const batches: ProducedBatch[] = []
-    for (const parts of divide(topic.partitions)) {
-      const misplaced = parts.find(({ partition }) => partition >= topic.partitions)
-      if (misplaced !== undefined) throw unknownPartitionError(name, misplaced.partition)
-      batches.push(...(await writer.write(parts, track)))
-    }
-    this.#producer = producer
-    return batches
+  /** Returns an identity for idempotent writes. */
+  newProducer() {
+    return this.brokers.withFailover(() => this.#admin.initProducerId(null))
   }
 
   async groups() {

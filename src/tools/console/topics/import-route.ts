@@ -42,6 +42,7 @@ import { importCommand } from '../../record-io/write/import-command.ts'
 import { type PreviewRecord, previewOf } from '../../record-io/write/import-preview.ts'
 import { describeTarget, RecordImport } from '../../record-io/write/record-import.ts'
 import type { ProducedBatch } from '../../record-io/write/topic-writer.ts'
+import { settleToken } from '../../record-io/write/unconfirmed-rows.ts'
 import type { SerializerAdvice } from '../../record-io/write/validation-advice.ts'
 import { RegistryError } from '../../schema-registry/registry-error.ts'
 import type { ConsoleContext } from '../context.ts'
@@ -254,16 +255,19 @@ async function importRecords(
   warnings.push(
     ...(await input.validate(topics, { brokers, registry: context.schemas, serializerAdvice })),
   )
-  const progress = input.progress(topics, resume)
   // The page skips the chunks before this line, and returns the rest of the token.
   const prefix = firstLine === undefined ? '' : `${firstLine}@`
+  const advise = (token: string): string => `enter the resume token ${prefix}${token}`
+  const progress = input.progress(topics, resume && (await settleToken(brokers, resume, advise)))
   const produced: ProducedBatch[] = []
   if (!dryRun) {
     warnings.push(...(await input.registerSchemas(brokers)))
-    const onWritten = (batches: readonly ProducedBatch[]) => produced.push(...batches)
+    const producer = await context.admin.initProducerId(null)
+    const onWritten = (_: string, batch: ProducedBatch) => produced.push(batch)
+    const nowMs = (): number => context.nowMs()
     await input.reportingProgress(
-      () => input.write({ brokers, topics, nowMs: () => context.nowMs(), onWritten, progress }),
-      (token) => `enter the resume token ${prefix}${token}`,
+      () => input.write({ brokers, topics, nowMs, producer, onWritten, progress }),
+      advise,
     )
   }
   return { count: input.count, produced, schemas: input.schemas.schemas, warnings }

@@ -12,7 +12,6 @@ import {
 } from '../../record-io/display/untested-records.ts'
 import type { RecordSeed } from '../../record-io/values/record-seed.ts'
 import { originOf } from '../../record-io/write/dead-letter-headers.ts'
-import { IdempotentProducer } from '../../record-io/write/idempotent-producer.ts'
 import { prepareRecord } from '../../record-io/write/produce-records.ts'
 import { planResend } from '../../record-io/write/record-resend.ts'
 import {
@@ -140,14 +139,12 @@ export async function resendConfirmed(
     registry,
     to,
     resume,
+    advise: (token) => `enter the resume token ${token}`,
     nowMs,
   })
   const { targets, warnings } = plan
   if (warnings.length > 0 && !ignoreWarnings) return { warnings }
-  await plan.write(
-    await IdempotentProducer.create(context.admin),
-    (token) => `enter the resume token ${token}`,
-  )
+  await plan.write({ producer: await context.admin.initProducerId(null) })
   return { resent: targets, warnings }
 }
 

@@ -1,6 +1,5 @@
 import { isRetriable, retry } from '../../../client/retry.ts'
 import { ErrorCode, errorName, KafkaError } from '../../../protocol/errors.ts'
-import { incrementSequence } from '../../../protocol/records/batch.ts'
 import {
   AddPartitionsToTxnRequest,
   AddPartitionsToTxnResponse,
@@ -9,7 +8,9 @@ import { EndTxnRequest, EndTxnResponse } from '../../../protocol/schema/end-txn.
 import { Admin } from '../../admin/admin.ts'
 import type { LocalBrokers } from '../../diagnostics/local-broker.ts'
 import { PackedRecords, type PreparedRecord } from '../../record-io/write/packed-records.ts'
-import { Partitioner, type TargetTopic, TopicWriter } from '../../record-io/write/topic-writer.ts'
+import { Partitioner } from '../../record-io/write/partitioning.ts'
+import { writeAll } from '../../record-io/write/produce-records.ts'
+import type { TargetTopic } from '../../record-io/write/topic-writer.ts'
 import type { SeededTransaction } from './seed.ts'
 
 /** The last versions with which a producer adds partitions itself and keeps its epoch (KIP-890). */
@@ -64,7 +65,7 @@ export class TransactionWriter {
   async write({ topic, transaction, records }: RecordRun): Promise<void> {
     const { running, nowMs } = this
     if (transaction === undefined) {
-      await new TopicWriter(running, topic, nowMs).writeAll(PackedRecords.of(records))
+      await writeAll(running, topic, PackedRecords.of(records), { nowMs })
       return
     }
     const transactionalId = transaction === 'open' ? openIdOf(topic.name) : SEED_TRANSACTIONAL_ID
@@ -84,12 +85,8 @@ export class TransactionWriter {
     )
     const results = added.resultsByTopicV3AndBelow.flatMap((each) => each.resultsByPartition)
     for (const { partitionErrorCode } of results) requireNone(partitionErrorCode, topic.name)
-    const sequences = new Map<number, number>()
-    await new TopicWriter(running, { ...topic, transactionalId }, nowMs, (_, partition, count) => {
-      const baseSequence = sequences.get(partition) ?? 0
-      sequences.set(partition, incrementSequence(baseSequence, count))
-      return { producerId, producerEpoch, baseSequence, transactional: true }
-    }).writeAll(PackedRecords.of(records))
+    const producer = { producerId, producerEpoch, transactionalId }
+    await writeAll(running, topic, PackedRecords.of(records), { nowMs, producer })
     if (transaction === 'open') return
     const end = {
       transactionalId,

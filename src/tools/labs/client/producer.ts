@@ -9,7 +9,7 @@ import {
   produceRequest,
   sendBatches,
 } from '../../cluster-client/produce.ts'
-import type { Identify } from '../../record-io/write/topic-writer.ts'
+import type { Identify } from '../../record-io/write/idempotent-producer.ts'
 import { Batches, type BatchesOptions, DEFAULT_BATCH_SIZE } from './batches.ts'
 import type { OpenBatch } from './open-batch.ts'
 

@@ -6,7 +6,7 @@ import {
 } from '../../../protocol/schema/txn-offset-commit.ts'
 import { Admin } from '../../admin/admin.ts'
 import type { ClusterClient } from '../../cluster-client/cluster-client.ts'
-import type { BatchIdentity } from '../../record-io/write/topic-writer.ts'
+import type { BatchIdentity } from '../../record-io/write/idempotent-producer.ts'
 
 const TXN_OFFSET_COMMIT_VERSION = 5
 const END_TXN_VERSION = 5

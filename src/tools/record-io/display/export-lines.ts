@@ -10,8 +10,8 @@ import { type SchemaCollector, type SchemaUse, schemaUses } from '../schemas/exp
 import { EXACT_JSON, orderedHeaders } from '../values/exact-records.ts'
 import type { SeedValue } from '../values/seed-value.ts'
 import type { RecordContent } from '../write/packed-records.ts'
+import { MAX_BATCH_BYTES } from '../write/partitioning.ts'
 import { sizeBound } from '../write/produce-records.ts'
-import { MAX_BATCH_BYTES } from '../write/topic-writer.ts'
 import type { StoredRecord } from './message-row.ts'
 
 const PARTITION = Buffer.from('{"partition":')

@@ -1,7 +1,7 @@
 import type { RecordGenerator } from '../generate/generator.ts'
 import type { RecordSource, SourceRecord } from '../read/record-source.ts'
+import { MAX_BATCH_BYTES } from '../write/partitioning.ts'
 import { sizeBound } from '../write/produce-records.ts'
-import { MAX_BATCH_BYTES } from '../write/topic-writer.ts'
 import type { Timing } from './pacer.ts'
 import { dueMsAtRate } from './schedule.ts'
 

@@ -1,6 +1,6 @@
 import type { RecordSource, SourceRecord } from '../read/record-source.ts'
+import { MAX_BATCH_BYTES } from '../write/partitioning.ts'
 import { sizeBound } from '../write/produce-records.ts'
-import { MAX_BATCH_BYTES } from '../write/topic-writer.ts'
 
 /** An input up to this size is read only once. */
 const MAX_RETAINED_BYTES = 4 * MAX_BATCH_BYTES

@@ -2,9 +2,9 @@
 
 import type { RecordSource, SourceRecord } from '../read/record-source.ts'
 import type { ExportedSchema } from '../schemas/exported-schemas.ts'
+import { MAX_BATCH_BYTES } from '../write/partitioning.ts'
 import { sizeBound } from '../write/produce-records.ts'
 import type { RecordSpool, SpooledBlock } from '../write/record-spool.ts'
-import { MAX_BATCH_BYTES } from '../write/topic-writer.ts'
 
 /** One block of each run is in memory. */
 const BLOCK_BYTES = 16 * 1024

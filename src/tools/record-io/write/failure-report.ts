@@ -1,16 +1,16 @@
 import { ErrorCode, type ErrorName, errorName, KafkaError } from '../../../protocol/errors.ts'
 import { addToMessage, withAdvice } from '../../../util/error-message.ts'
 import { ERROR_REMEDIES } from '../../protocol-reference/error-remedies.ts'
+import { GapError, REJECTIONS } from './batch-failure.ts'
 
-/** After any other error, the batch may have been appended. */
-const REJECTIONS: readonly ErrorCode[] = [
-  ErrorCode.INVALID_RECORD,
-  ErrorCode.INVALID_TIMESTAMP,
-  ErrorCode.MESSAGE_TOO_LARGE,
-  ErrorCode.POLICY_VIOLATION,
-  ErrorCode.RECORD_LIST_TOO_LARGE,
-  ErrorCode.TOPIC_AUTHORIZATION_FAILED,
-]
+/** Returns the instruction for continuing a write, such as `repeat the command with --resume TOKEN`. */
+export type ResumeAdvice = (token: string) => string
+
+/** The number of partitions that a message names, if a token has them all. */
+const MAX_NAMED = 12
+
+const WITHOUT_TOKEN =
+  'To continue without duplicates, omit the written records, or delete their topics first'
 
 /** The errors whose cause the user must remove first. The remedy of a temporary error would repeat the whole write. */
 const LASTING_ERRORS: readonly ErrorCode[] = [
@@ -19,18 +19,13 @@ const LASTING_ERRORS: readonly ErrorCode[] = [
   ErrorCode.NOT_ENOUGH_REPLICAS,
 ]
 
-/** The rejection of a batch's retry. An earlier attempt may have been appended. */
-export class RejectedRetryError extends KafkaError {}
+export const invalidTokenError = (): TypeError =>
+  new TypeError('the resume token is invalid: copy it from the error message')
 
-/** A failure before any attempt to append a batch, such as a partition without a leader. */
-export class UnsentBatchError extends KafkaError {}
-
-/** Whether a batch has certainly not been written. */
-export const isRejection = (error: Error): boolean =>
-  error instanceof UnsentBatchError ||
-  (error instanceof KafkaError &&
-    !(error instanceof RejectedRetryError) &&
-    REJECTIONS.includes(error.code))
+export function shortList(items: readonly string[]): string {
+  if (items.length <= MAX_NAMED) return items.join('; ')
+  return `${items.slice(0, MAX_NAMED - 1).join('; ')}; and ${items.length - MAX_NAMED + 1} more`
+}
 
 /** The state of a write that has failed. */
 export interface FailedWrite {
@@ -42,27 +37,23 @@ export interface FailedWrite {
   readonly written: readonly string[]
   /** The instruction for continuing; undefined if the caller accepts no resume token. */
   readonly resume: string | undefined
-  /** The batch whose outcome is unknown, with the instruction for the case that it was written. */
-  readonly unknown:
-    | { readonly target: string; readonly lastPlace: string; readonly resume: string | undefined }
-    | undefined
+  /** The records without a response, such as `orders-0 from line 6 to line 9`; empty if there are none. */
+  readonly unconfirmed: string
 }
 
 /** Adds the written records to the error of a write, with advice on how to continue. */
 export function addFailureReport(error: Error, failure: FailedWrite): void {
-  const { amount, written, unknown, event = 'failure' } = failure
+  const { amount, written, unconfirmed, event = 'failure' } = failure
+  const resume = error instanceof GapError ? undefined : failure.resume
   const facts = [` (${amount} records were written before the ${event}).`]
   const remedy = remedyOf(error)
   if (remedy !== undefined) facts.push(remedy)
-  if (written.length > 0) facts.push(`Written: the records for ${written.join('; ')}.`)
-  if (unknown !== undefined) {
-    facts.push(
-      `Check the end of ${unknown.target} first: the batch that ends with ${unknown.lastPlace} may also have been written.`,
-      'It was if that record is in the partition, whose newest records samsa records shows with --partition N --last 10. If you are unsure, treat it as missing: that can duplicate the batch, but loses nothing.',
-    )
-  }
+  const list = resume === undefined ? written.join('; ') : shortList(written)
+  if (list !== '') facts.push(`Written: the records for ${list}.`)
+  if (unconfirmed !== '') facts.push(`The records for ${unconfirmed} may also have been written.`)
   addToMessage(error, facts.join(' '))
-  withAdvice(error, ...adviceFor(failure))
+  if (resume !== undefined) withAdvice(error, `To continue without duplicates, ${resume}`)
+  else if (written.length > 0) withAdvice(error, WITHOUT_TOKEN)
 }
 
 /** Returns the remedy for a bare error name, which `explainError` no longer finds before a report. */
@@ -70,18 +61,4 @@ function remedyOf(error: Error): string | undefined {
   if (!(error instanceof KafkaError) || !LASTING_ERRORS.includes(error.code)) return undefined
   const name = errorName(error.code) as ErrorName
   return error.message.endsWith(name) ? ERROR_REMEDIES[name] : undefined
-}
-
-function adviceFor({ written, resume, unknown }: FailedWrite): string[] {
-  if (resume === undefined) {
-    if (written.length === 0) return []
-    return [
-      'To continue without duplicates, omit the written records, or delete their topics first',
-    ]
-  }
-  if (unknown === undefined) return [`To continue without duplicates, ${resume}`]
-  return [
-    `To continue if that batch is missing, ${resume}`,
-    `To continue if it was written, ${unknown.resume}`,
-  ]
 }

@@ -1,7 +1,15 @@
 import { incrementSequence } from '../../../protocol/records/batch.ts'
+import type { BatchInput } from '../../../protocol/records/builder.ts'
 import { partitionName } from '../../../protocol/topic-partition.ts'
 import type { Admin } from '../../admin/admin.ts'
-import type { BatchIdentity } from './topic-writer.ts'
+
+export type BatchIdentity = Pick<
+  BatchInput,
+  'producerId' | 'producerEpoch' | 'baseSequence' | 'transactional'
+>
+
+/** Reserves the sequence numbers of a partition's next records. */
+export type Identify = (topic: string, partition: number, recordCount: number) => BatchIdentity
 
 /**
  * Assigns sequence numbers per partition, so that brokers can deduplicate retried batches (KIP-98).

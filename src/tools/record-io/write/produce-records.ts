@@ -5,7 +5,13 @@ import type { RecordSeed } from '../values/record-seed.ts'
 import { bytesOf, wellFormed } from '../values/seed-value.ts'
 import { timestampMs } from '../values/timestamp.ts'
 import { PackedRecords, type PreparedRecord, type RecordContent } from './packed-records.ts'
-import { type ProducedBatch, type TargetTopic, TopicWriter } from './topic-writer.ts'
+import { Partitioner } from './partitioning.ts'
+import {
+  type ProducedBatch,
+  type TargetTopic,
+  TopicWriter,
+  type WriterOptions,
+} from './topic-writer.ts'
 
 /** The number of records that are converted or validated without yielding to the event loop. */
 const RECORDS_PER_STEP = 1000
@@ -28,7 +34,21 @@ export async function produceRecords(
   await new WorkBudget(RECORDS_PER_STEP).map(records, (record, i) =>
     packed.add(prepareRecord(`records[${i}]`, record)),
   )
-  return new TopicWriter(brokers, topic, nowMs).writeAll(packed)
+  return writeAll(brokers, topic, packed, { nowMs })
+}
+
+/** Writes a whole input. @throws KafkaError */
+export async function writeAll(
+  brokers: Brokers,
+  topic: TargetTopic,
+  records: PackedRecords,
+  options: WriterOptions,
+): Promise<ProducedBatch[]> {
+  const batches: ProducedBatch[] = []
+  const onWritten: WriterOptions['onWritten'] = (_, produced) => batches.push(produced)
+  const parts = new Partitioner(topic.partitions).divide(records, records.rows())
+  await new TopicWriter(brokers, topic, { ...options, onWritten }).write([parts])
+  return batches
 }
 
 /**

@@ -13,20 +13,15 @@ import { ExportedSchemas } from '../schemas/exported-schemas.ts'
 import type { RenumberingChoice } from '../schemas/schema-id-evidence.ts'
 import { isLocal, SchemaImport, type SchemaTarget } from '../schemas/schema-import.ts'
 import type { Expiry } from './expiry.ts'
-import type { FailedWrite } from './failure-report.ts'
+import type { FailedWrite, ResumeAdvice } from './failure-report.ts'
 import type { PackedSource, RecordContent } from './packed-records.ts'
 import { packed, unpacked } from './packed-source.ts'
+import type { Producer } from './partition-queue.ts'
+import { Partitioner, type PartitionRows, roundsOf } from './partitioning.ts'
 import { RecordSummary, type TopicConfigs, validatedParts } from './record-summary.ts'
 import type { ValidationOptions } from './topic-validation.ts'
-import {
-  type Identify,
-  Partitioner,
-  type ProducedBatch,
-  roundsOf,
-  TopicWriter,
-  type TrackBatch,
-} from './topic-writer.ts'
-import { type Batch, type ResumeAdvice, WriteProgress } from './write-progress.ts'
+import { type Guard, type ProducedBatch, TopicWriter } from './topic-writer.ts'
+import { type Batch, WriteProgress } from './write-progress.ts'
 
 /** A topic as it will be when the records are written. */
 export interface ImportTopic {
@@ -38,13 +33,15 @@ export interface ImportTopic {
   readonly areConfigsDenied?: boolean
 }
 
-/** Sends a batch, or throws to end the write. */
-export type SendBatch = (
-  topic: string,
-  send: () => Promise<ProducedBatch>,
-) => Promise<ProducedBatch>
+/** How a command sends its batches. */
+export interface Sending {
+  readonly producer?: Producer | undefined
+  readonly guard?: Guard | undefined
+  /** Called after each batch. */
+  readonly onWritten?: (topic: string, batch: ProducedBatch) => void
+}
 
-export interface WriteOptions {
+export interface WriteOptions extends Sending {
   readonly brokers: Brokers
   /** The topics to write. The records of other topics are skipped. */
   readonly topics: ReadonlyMap<string, ImportTopic>
@@ -56,10 +53,6 @@ export interface WriteOptions {
   readonly source?: RecordSource | undefined
   /** The number of that source's records to collect for a write (default: each chunk is written immediately). */
   readonly dueCount?: number | undefined
-  readonly identify?: Identify
-  readonly guard?: SendBatch | undefined
-  /** Called after each batch. */
-  readonly onWritten?: (batches: readonly ProducedBatch[]) => void
 }
 
 const hasPlainKey = (record: RecordContent): boolean =>
@@ -269,30 +262,31 @@ export class RecordImport {
 
   /** @throws KafkaError */
   async write(options: WriteOptions): Promise<void> {
-    const { brokers, topics, nowMs, identify, progress = this.progress(topics) } = options
-    const { guard = (_, send) => send(), onWritten, source } = options
+    const { brokers, topics, nowMs, producer, guard, source } = options
+    const { progress = this.progress(topics) } = options
     this.#progress = progress
     const writers = new Map<string, TopicWriter>()
     for (const [name, { partitions, configs }] of topics) {
       if (!this.summaries.has(name)) continue
       const maxBatchBytes = Number(configs('max.message.bytes') ?? Number.POSITIVE_INFINITY)
       const topic = { name, partitions, maxBatchBytes }
-      writers.set(name, new TopicWriter(brokers, topic, nowMs, identify))
+      const onWritten = ({ partition, records, rows }: PartitionRows, produced: ProducedBatch) => {
+        progress.add({ topic: name, partition, records, rows })
+        options.onWritten?.(name, produced)
+      }
+      writers.set(name, new TopicWriter(brokers, topic, { nowMs, producer, guard, onWritten }))
     }
     if (writers.size === 0) return
     const checked = this.packed ?? packed(this.#withFinalIds(this.source))
     await progress.verify(flattened(partitioned(checked, topics)))
     const input = source ? packed(this.#withFinalIds(source), options.dueCount ?? 0) : checked
-    for await (const { topic, parts } of partitioned(input, topics)) {
-      const track: TrackBatch = async (batch, send) => {
-        const produced = await progress.track({ topic, ...batch }, () => guard(topic, send))
-        onWritten?.([produced])
-        return produced
+    for await (const { topic, rounds } of partitioned(input, topics)) {
+      const writer = writers.get(topic)!
+      try {
+        await writer.write(rounds.map((parts) => parts.map((part) => progress.unwritten(part))))
+      } finally {
+        progress.endStep(topic, writer.unconfirmed)
       }
-      await writers.get(topic)!.write(
-        parts.map((part) => progress.unwritten(part)),
-        track,
-      )
     }
   }
 
@@ -335,7 +329,8 @@ export class RecordImport {
 
 interface PartitionedRecords {
   readonly topic: string
-  readonly parts: readonly Batch[]
+  /** They must be read before the next step. */
+  readonly rounds: IteratorObject<readonly Batch[]>
 }
 
 /** Reads an input, and divides the records of these topics among their partitions. */
@@ -350,14 +345,17 @@ async function* partitioned(
     const partitioner = partitioners.get(topic)
     if (partitioner === undefined) continue
     const { partitions } = partitioner
-    for (const round of partitions === 1 ? [rows] : roundsOf(records, rows, partitions)) {
-      yield { topic, parts: partitioner.divide(records, round).map((part) => ({ topic, ...part })) }
-    }
+    const cut = partitions === 1 ? [rows].values() : roundsOf(records, rows, partitions)
+    const divide = (round: readonly number[]): Batch[] =>
+      partitioner.divide(records, round).map((part) => ({ topic, ...part }))
+    yield { topic, rounds: Iterator.from<readonly number[]>(cut).map(divide) }
   }
 }
 
 async function* flattened(steps: AsyncIterable<PartitionedRecords>): AsyncGenerator<Batch> {
-  for await (const { parts } of steps) yield* parts
+  for await (const { rounds } of steps) {
+    for (const parts of rounds) yield* parts
+  }
 }
 
 /** Describes an existing topic. @throws KafkaError */

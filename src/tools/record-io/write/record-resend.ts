@@ -4,9 +4,9 @@ import type { TimeRange } from '../../cluster-client/consumer/time-range.ts'
 import { knownTopic } from '../../cluster-client/metadata.ts'
 import { BareLetters } from './bare-letters.ts'
 import { originOf } from './dead-letter-headers.ts'
-import type { IdempotentProducer } from './idempotent-producer.ts'
+import type { ResumeAdvice } from './failure-report.ts'
 import type { TopicRows } from './packed-records.ts'
-import { describeTarget, type ImportTopic, RecordImport, type SendBatch } from './record-import.ts'
+import { describeTarget, type ImportTopic, RecordImport, type Sending } from './record-import.ts'
 import { RejectedRecordError } from './record-summary.ts'
 import {
   countTopic,
@@ -26,14 +26,15 @@ import {
 } from './resend-token.ts'
 import { type NextTurn, RoundRobin, withoutRoundRobin } from './round-robin.ts'
 import type { ValidationOptions } from './topic-validation.ts'
-import { type ResumeAdvice, WriteProgress } from './write-progress.ts'
+import { settleToken } from './unconfirmed-rows.ts'
+import { WriteProgress } from './write-progress.ts'
 
 /** Records that have passed the checks of their target topics. */
 export interface ResendPlan {
   readonly targets: readonly TopicCount[]
   readonly warnings: readonly string[]
   /** @throws KafkaError, which reports the records that were written */
-  write(producer: IdempotentProducer, advise: ResumeAdvice, guard?: SendBatch): Promise<void>
+  write(sending: Sending): Promise<void>
 }
 
 export interface ResendOptions extends ValidationOptions {
@@ -41,6 +42,7 @@ export interface ResendOptions extends ValidationOptions {
   readonly to: string | undefined
   /** The token from the error of an earlier attempt. */
   readonly resume: string | undefined
+  readonly advise: ResumeAdvice
   /** Whether the same options could later select other offsets, so that a token must list these. */
   readonly canSelectionMove?: boolean
   /** The range against which the records were tested, for the token. */
@@ -56,10 +58,14 @@ export class NoOriginError extends TypeError {}
  *
  * @throws TypeError if a record has no target, KafkaError if a topic is missing or would reject a record
  */
-export const planResend = (
+export async function planResend(
   selection: ResendSelection,
   options: ResendOptions,
-): Promise<ResendPlan> => new RecordResend(selection, options).plan()
+): Promise<ResendPlan> {
+  const { brokers, advise } = options
+  const resume = options.resume && (await settleToken(brokers, options.resume, advise))
+  return new RecordResend(selection, { ...options, resume }).plan()
+}
 
 /** The steps of a resend. Each is a pass over the selection. */
 class RecordResend {
@@ -89,7 +95,7 @@ class RecordResend {
   }
 
   async plan(): Promise<ResendPlan> {
-    const { brokers, to, times, resume, canSelectionMove, nowMs } = this.options
+    const { brokers, to, times, resume, advise, canSelectionMove, nowMs } = this.options
     const { sourceTopic } = this.selection
     const topics = this.#topics
     for (const topic of await this.#survey())
@@ -111,10 +117,9 @@ class RecordResend {
       ...retryWarnings(this.#retryCount),
     ]
     const warnings = [...restoreWarnings, ...(await this.#check(input)), ...lastWarnings]
-    const write: ResendPlan['write'] = async (producer, advise, guard) => {
-      const identify = producer.identify.bind(producer)
+    const write: ResendPlan['write'] = async (sending) => {
       await input.reportingProgress(
-        () => input.write({ brokers, topics, nowMs, identify, progress: startProgress(), guard }),
+        () => input.write({ brokers, topics, nowMs, progress: startProgress(), ...sending }),
         (token) => advise(token + this.#roundRobin.tokenSuffix + source),
       )
     }

@@ -1,9 +1,9 @@
 import { contentBytes, type RecordSpan } from '../../../protocol/records/record.ts'
 import { type Origin, originOf } from './dead-letter-headers.ts'
 import { PackedRecords, type RecordContent } from './packed-records.ts'
+import { MAX_BATCH_BYTES } from './partitioning.ts'
 import type { ReadPacked, RecordSpool } from './record-spool.ts'
 import { countTopic, type TopicCount, topicCounts } from './resend-rules.ts'
-import { MAX_BATCH_BYTES } from './topic-writer.ts'
 
 /** The limits of the records that are held in memory. */
 const MAX_RECORDS = 100_000

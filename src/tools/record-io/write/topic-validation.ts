@@ -24,9 +24,9 @@ import type { RecordSource, SourceRecord } from '../read/record-source.ts'
 import type { ExportedSchema } from '../schemas/exported-schemas.ts'
 import { NEW_VERSION, PlannedState } from '../schemas/planned-state.ts'
 import type { RenumberingChoice } from '../schemas/schema-id-evidence.ts'
+import { MAX_BATCH_BYTES } from './partitioning.ts'
 import { batches } from './produce-records.ts'
 import { rejection, type TopicConfigs, validatedParts } from './record-summary.ts'
-import { MAX_BATCH_BYTES } from './topic-writer.ts'
 import { type SerializerAdvice, withNextStep } from './validation-advice.ts'
 
 const MAX_NAMED_RECORDS = 5

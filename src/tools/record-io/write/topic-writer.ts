@@ -1,29 +1,18 @@
-import { hasCode } from '../../../client/retry.ts'
+import type { RequestClient } from '../../../client/node-client.ts'
+import { hasCode, isRetriable } from '../../../client/retry.ts'
 import { yieldToEventLoop } from '../../../env/time/scheduler.ts'
-import { ErrorCode, errorName, KafkaError } from '../../../protocol/errors.ts'
-import { isMemoryFull } from '../../../protocol/memory-full.ts'
-import { buildBatchOf } from '../../../protocol/records/builder.ts'
-import {
-  type BatchInput,
-  CompressionType,
-  HEADER_SIZE,
-  incrementSequence,
-} from '../../../protocol/records/index.ts'
-import type { ProduceResponse } from '../../../protocol/schema/produce.ts'
+import { ErrorCode } from '../../../protocol/errors.ts'
+import { ProduceRequest, ProduceResponse } from '../../../protocol/schema/produce.ts'
 import type { Brokers } from '../../cluster-client/brokers.ts'
-import { IDEMPOTENT_ROUTE, PLAIN_ROUTE, sendBatches } from '../../cluster-client/produce.ts'
-import { RejectedRetryError, UnsentBatchError } from './failure-report.ts'
-import { PackedList, type PackedRecords } from './packed-records.ts'
+import { noLeaderError } from '../../cluster-client/metadata.ts'
+import { produceRequest } from '../../cluster-client/produce.ts'
+import { type BatchFailure, GapError, requestFailure, responseFailure } from './batch-failure.ts'
+import { PartitionQueue, type Producer, type QueuedBatch } from './partition-queue.ts'
+import { MAX_BATCH_BYTES, type PartitionRows, placeOf } from './partitioning.ts'
+import { SendWindow } from './send-window.ts'
 
 /** The last version that does not add partitions to a transaction implicitly (KIP-890). */
 const PRODUCE_VERSION = 11
-/** Batch limits, well below the default `max.message.bytes`. A share consumer acquires a whole batch. */
-const MAX_BATCH_RECORDS = 1000
-export const MAX_BATCH_BYTES = 256 * 1024
-/** The average number of records per partition in a round. Keys give some partitions more. */
-const ROUND_RECORDS = 900
-/** An upper bound on the length, attributes and deltas of a record. */
-const ROW_OVERHEAD = 21
 
 export interface ProducedBatch {
   readonly partition: number
@@ -32,264 +21,249 @@ export interface ProducedBatch {
   readonly count: number
 }
 
-export type BatchIdentity = Pick<
-  BatchInput,
-  'producerId' | 'producerEpoch' | 'baseSequence' | 'transactional'
->
-
-/** Reserves the sequence numbers of a partition's next records. */
-export type Identify = (topic: string, partition: number, recordCount: number) => BatchIdentity
-
 export interface TargetTopic {
   readonly name: string
   /** The partition count. */
   readonly partitions: number
   /** The topic's `max.message.bytes`, if it is known. */
   readonly maxBatchBytes?: number
-  /** The transaction that the records belong to. */
-  readonly transactionalId?: string
 }
 
-/** The rows of packed records that are for one partition, in order. */
-export interface PartitionRows {
-  readonly partition: number
-  readonly records: PackedRecords
-  readonly rows: readonly number[]
-}
+/** Sends a request, or throws to end the write. If it throws synchronously, it has sent nothing. */
+export type Guard = <T>(send: () => Promise<T>) => Promise<T>
 
-/** Wraps the sending of each batch, to observe its outcome. */
-export type TrackBatch = (
-  batch: PartitionRows,
-  send: () => Promise<ProducedBatch>,
-) => Promise<ProducedBatch>
-
-/**
- * Divides the records of an input among partitions. A record has an explicit partition, or else gets the one
- * that the Java client would choose for its key. Records with neither are distributed round-robin.
- */
-export class Partitioner {
-  #turn = 0
-  readonly partitions: number
-
-  constructor(partitions: number) {
-    this.partitions = partitions
-  }
-
-  partitionOf(records: PackedRecords, row: number): number {
-    const { partitions } = this
-    const given = records.partitionOf(row)
-    if (given !== undefined || partitions === 1) return given ?? 0
-    return records.partitionByKey(row, partitions) ?? this.#turn++ % partitions
-  }
-
-  /** Returns the partitions in the order of their first records. */
-  divide(records: PackedRecords, rows: readonly number[]): PartitionRows[] {
-    const divided: PartitionRows[] = []
-    const byPartition: number[][] = []
-    for (const row of rows) {
-      const partition = this.partitionOf(records, row)
-      if (byPartition[partition] === undefined) {
-        byPartition[partition] = []
-        divided.push({ partition, records, rows: byPartition[partition] })
-      }
-      byPartition[partition].push(row)
-    }
-    return divided
-  }
+export interface WriterOptions {
+  /** Supplies missing timestamps. */
+  readonly nowMs: () => number
+  /** Without it, a partition has one batch in flight, which is not repeated if it may have been appended. */
+  readonly producer?: Producer | undefined
+  readonly guard?: Guard | undefined
+  /** Receives the batches of each partition in order. */
+  readonly onWritten?: (batch: PartitionRows, produced: ProducedBatch) => void
 }
 
 /**
- * Cuts rows into rounds with about one batch per partition. The partitions of a topic then advance together, so
- * that consumers receive an input roughly in its order. A record that exceeds a batch has a round of its own.
- */
-export function* roundsOf(
-  records: PackedRecords,
-  rows: readonly number[],
-  partitions: number,
-): Generator<number[]> {
-  const maxRows = partitions * ROUND_RECORDS
-  const maxBytes = partitions * (MAX_BATCH_BYTES - HEADER_SIZE)
-  let start = 0
-  let bytes = 0
-  for (let i = 0; i < rows.length; i++) {
-    const size = records.sizeOf(rows[i]!)
-    const weight = size > MAX_BATCH_BYTES ? maxBytes : ROW_OVERHEAD + size
-    if (i > start && (i - start === maxRows || bytes + weight > maxBytes)) {
-      yield rows.slice(start, i)
-      start = i
-      bytes = 0
-    }
-    bytes += weight
-  }
-  if (start < rows.length) yield rows.slice(start)
-}
-
-interface SequencedRows extends PartitionRows {
-  /** The default for the records. */
-  readonly timestamp: number
-  /** The identity of the first batch. */
-  readonly first: BatchIdentity
-}
-
-interface EncodedBatch extends PartitionRows {
-  /** The index of its part, and that of its first row there. */
-  readonly part: number
-  readonly start: number
-  readonly bytes: Buffer
-  readonly identity: BatchIdentity
-}
-
-/**
- * Produces records in batches that the topic accepts. One batch is in flight at a time, so that a failure leaves at
- * most one whose outcome is unknown, and the user can choose between two resume tokens.
+ * Produces records in batches that a topic accepts. A round has one request per leader, with a batch for each of
+ * its partitions, and several rounds are in flight. After a failed write, the writer cannot be used again.
  */
 export class TopicWriter {
+  readonly #queues = new Map<number, PartitionQueue>()
+  /** The queues with batches, oldest first. */
+  readonly #active = new Set<PartitionQueue>()
+  /** Whether a batch needs a retry, so that no further one is sent. */
+  #hasFailure = false
+  /** The requests in flight. They do not reject. */
+  readonly #requests = new Set<Promise<void>>()
+  readonly #window = new SendWindow()
   #maxBatchBytes: number
+  /** The size of the largest batch that the topic is expected to accept. */
+  #usualBytes = MAX_BATCH_BYTES
+  readonly #guard: Guard
   private readonly brokers: Brokers
-  private readonly topic: TargetTopic
-  /** Supplies missing timestamps. */
-  private readonly nowMs: () => number
-  /** By default, batches have no producer id. */
-  private readonly identify: Identify
+  private readonly topic: Omit<TargetTopic, 'partitions'>
+  private readonly options: WriterOptions
 
-  constructor(
-    brokers: Brokers,
-    topic: TargetTopic,
-    nowMs: () => number,
-    identify: Identify = () => ({}),
-  ) {
+  constructor(brokers: Brokers, topic: Omit<TargetTopic, 'partitions'>, options: WriterOptions) {
     this.brokers = brokers
     this.topic = topic
-    this.nowMs = nowMs
-    this.identify = identify
+    this.options = options
+    this.#guard = options.guard ?? ((send) => send())
     this.#maxBatchBytes = Math.min(topic.maxBatchBytes ?? MAX_BATCH_BYTES, MAX_BATCH_BYTES)
   }
 
-  /** Writes a whole input. @throws as {@link write} */
-  writeAll(records: PackedRecords): Promise<ProducedBatch[]> {
-    return this.write(new Partitioner(this.topic.partitions).divide(records, records.rows()))
+  /** After a failure, the batches of each partition that may have been written. */
+  get unconfirmed(): (readonly QueuedBatch[])[] {
+    return [...this.#active].map((queue) => queue.unconfirmed).filter(({ length }) => length > 0)
   }
 
-  /** @throws KafkaError, which names the invalid record if the broker reports one */
-  async write(
-    parts: readonly PartitionRows[],
-    track: TrackBatch = (_batch, send) => send(),
-  ): Promise<ProducedBatch[]> {
-    const { name } = this.topic
-    const produced: ProducedBatch[] = []
-    const timestamp = this.nowMs()
-    const sequenced = parts
-      .filter(({ rows }) => rows.length > 0)
-      .map((part) => ({
-        ...part,
-        timestamp,
-        first: this.identify(name, part.partition, part.rows.length),
-      }))
-    let batch = this.#encode(sequenced, 0, 0)
-    while (batch !== undefined) {
-      const current = batch
-      const { part, start, rows, records } = current
-      const isLast =
-        part === sequenced.length - 1 && start + rows.length === sequenced[part]!.rows.length
-      // The next batch is encoded after this one has reached the socket.
-      const next = isLast
-        ? undefined
-        : yieldToEventLoop().then(() => this.#encode(sequenced, part, start + rows.length))
-      // Its failure is reported when it is due.
-      next?.catch(() => {})
-      try {
-        produced.push(await track(current, () => this.#send(current)))
-      } catch (error) {
-        if (!isTooLarge(error) || rows.length === 1) throw error
-        const bytes = rows.reduce(
-          (sum, row) => sum + ROW_OVERHEAD + records.sizeOf(row),
-          HEADER_SIZE,
-        )
-        this.#maxBatchBytes = Math.floor(bytes / 2)
-        batch = this.#encode(sequenced, part, start)
+  /**
+   * Resolves when all rounds have been acknowledged. A failure first waits for the requests in flight.
+   *
+   * @throws KafkaError, which names the invalid record if the broker reports one
+   */
+  async write(rounds: Iterable<readonly PartitionRows[]>): Promise<void> {
+    for (const parts of rounds) {
+      const largest = this.#enqueue(parts)
+      // The user may have to delete a record that is too large, so no later one is written before it.
+      const isUnusual = largest > this.#usualBytes
+      await this.#sendWhile((queue) => isUnusual || queue.hasUnsent)
+      this.#usualBytes = Math.max(this.#usualBytes, largest)
+    }
+    await this.#sendWhile(() => true)
+  }
+
+  /** @returns the size of the largest batch */
+  #enqueue(parts: readonly PartitionRows[]): number {
+    const timestamp = this.options.nowMs()
+    let largest = 0
+    for (const part of parts) {
+      if (part.rows.length === 0) continue
+      const queue = this.#queues.getOrInsertComputed(
+        part.partition,
+        (partition) => new PartitionQueue(partition, this.options.producer),
+      )
+      queue.add(part, this.#maxBatchBytes, timestamp)
+      this.#active.add(queue)
+      for (const { size } of queue.batches) largest = Math.max(largest, size)
+    }
+    return largest
+  }
+
+  async #sendWhile(isPending: (queue: PartitionQueue) => boolean): Promise<void> {
+    while (this.#active.values().some(isPending)) {
+      // The previous round reaches the socket before the next one is encoded.
+      if (this.#requests.size > 0 && this.#hasSendable) await yieldToEventLoop()
+      if (this.#hasFailure) await this.#recover()
+      else if (this.#hasSendable) this.#sendRound()
+      else if (this.#requests.size > 0) await Promise.race(this.#requests)
+    }
+  }
+
+  get #hasSendable(): boolean {
+    const nowMs = this.options.nowMs()
+    return this.#window.roundBytes > 0 && this.#active.values().some((each) => each.peek(nowMs))
+  }
+
+  /** Sends the next batch of each partition that may have one in flight. */
+  #sendRound(): void {
+    const nowMs = this.options.nowMs()
+    const maxBytes = this.#window.roundBytes
+    const batches: QueuedBatch[] = []
+    let bytes = 0
+    for (const queue of this.#active) {
+      const size = queue.peek(nowMs)?.size
+      if (size === undefined) continue
+      if (batches.length > 0 && bytes + size > maxBytes) break
+      batches.push(queue.take())
+      bytes += size
+    }
+    const byLeader = Map.groupBy(batches, ({ partition }) => this.#leaderOf(partition))
+    for (const [leader, own] of byLeader) {
+      const request = this.#send(leader, own).finally(() => this.#requests.delete(request))
+      this.#requests.add(request)
+    }
+  }
+
+  #leaderOf(partition: number): RequestClient | undefined {
+    const { brokers, topic } = this
+    if (brokers.knownLeader === undefined) return brokers.leader(topic.name, partition)
+    return brokers.knownLeader(topic.name, partition)
+  }
+
+  async #send(leader: RequestClient | undefined, batches: readonly QueuedBatch[]): Promise<void> {
+    const { name: topic } = this.topic
+    if (leader === undefined) {
+      for (const batch of batches)
+        this.#onFailure(batch, requestFailure(noLeaderError(topic, batch.partition), false))
+      return
+    }
+    const { clock } = this.brokers
+    const startMs = clock.monotonicMs()
+    const bytes = batches.reduce((sum, { size }) => sum + size, 0)
+    const data = batches.map(({ partition, bytes }) => ({ index: partition, records: bytes! }))
+    const transactionalId = this.options.producer?.transactionalId
+    const request = produceRequest({ topic, transactionalId }, data)
+    let isSent = false
+    let response: ProduceResponse
+    this.#window.onSent(bytes)
+    try {
+      response = await this.#guard(() => {
+        isSent = true
+        return leader.send(ProduceRequest, ProduceResponse, PRODUCE_VERSION, request)
+      })
+    } catch (error) {
+      this.#window.onLost(bytes)
+      for (const batch of batches) this.#onFailure(batch, requestFailure(error as Error, isSent))
+      return
+    }
+    this.#window.onResponse(bytes, clock.monotonicMs() - startMs, response.throttleTimeMs)
+    const results = response.responses[0]?.partitionResponses ?? []
+    const byPartition = new Map(results.map((each) => [each.index, each]))
+    for (const batch of batches) {
+      const result = byPartition.get(batch.partition)
+      if (result?.errorCode === ErrorCode.NONE) this.#onAcknowledged(batch, result.baseOffset)
+      else this.#onFailure(batch, responseFailure(topic, batch, result))
+    }
+  }
+
+  #onAcknowledged(batch: QueuedBatch, offset: number): void {
+    const { queue, partition, rows } = batch
+    if (batch !== queue.batches[0]) {
+      // The earlier batch has no offset yet. Both are repeated, and the leader recognizes them.
+      batch.isAhead = true
+      batch.mayBeAppended = true
+      this.#hasFailure = true
+      return
+    }
+    queue.acknowledge()
+    if (queue.batches.length === 0) this.#active.delete(queue)
+    this.options.onWritten?.(batch, { partition, offset, count: rows.length })
+  }
+
+  #onFailure(batch: QueuedBatch, failure: BatchFailure): void {
+    this.#hasFailure = true
+    batch.mayBeAppended ||= failure.mayBeAppended
+    const isBehind = batch !== batch.queue.batches[0]
+    if (isBehind && hasCode(failure.error, ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER)) return
+    batch.failure = failure
+  }
+
+  /** Retries until a round succeeds. @throws the cause of a lasting failure */
+  async #recover(): Promise<void> {
+    const { brokers, topic } = this
+    let temporary = await this.#settle()
+    if (temporary === undefined) return
+    if (brokers.withFailover === undefined) throw temporary
+    const attempt = async (): Promise<void> => {
+      await this.#guard(() => brokers.requireTopic!(topic.name))
+      this.#sendRound()
+      temporary = await this.#settle()
+      if (temporary !== undefined) throw temporary
+    }
+    // A topic that the metadata lacks is not retried, unlike one that only its leader lacks.
+    await brokers.withFailover(attempt, (error) => error === temporary || isRetriable(error))
+  }
+
+  /**
+   * Waits for the requests in flight, and prepares the retry of their failed batches.
+   *
+   * @returns the first temporary error
+   * @throws the first other one
+   */
+  async #settle(): Promise<Error | undefined> {
+    await Promise.all(this.#requests)
+    this.#hasFailure = false
+    for (const queue of this.#active) this.#requireNoGap(queue)
+    let temporary: Error | undefined
+    for (const queue of this.#active) {
+      const first = queue.batches[0]!
+      const { failure } = first
+      if (canBeSplit(first)) {
+        this.#maxBatchBytes = Math.min(this.#maxBatchBytes, Math.floor(first.size / 2))
+        queue.split(this.#maxBatchBytes)
         continue
       }
-      batch = await next
+      const canRepeat = queue.producer !== undefined || !first.mayBeAppended
+      if (failure !== undefined && !(failure.isTemporary && canRepeat)) throw failure.error
+      temporary ??= failure?.error
+      queue.rewind()
     }
-    return produced
+    return temporary
   }
 
-  /** Encodes the batch that starts at an index of a part, or else the first batch of the next part. */
-  #encode(parts: readonly SequencedRows[], part: number, start: number): EncodedBatch | undefined {
-    const own = parts[part]
-    if (own === undefined) return undefined
-    if (start === own.rows.length) return this.#encode(parts, part + 1, 0)
-    const { partition, records, timestamp, first } = own
-    const rows = own.rows.slice(start, this.#batchEnd(own, start))
-    const identity = identityAt(first, start)
-    const compression = records.compressed.has(rows[0]!)
-      ? CompressionType.GZIP
-      : CompressionType.NONE
-    const bytes = buildBatchOf(new PackedList(records, rows), {
-      timestamp,
-      compression,
-      ...identity,
-    })
-    return { partition, records, rows, part, start, bytes, identity }
-  }
-
-  /** Returns the index after the last row of the batch that starts at an index. */
-  #batchEnd({ records, rows }: PartitionRows, start: number): number {
-    const maxBytes = this.#maxBatchBytes
-    const hasCompressed = records.compressed.size > 0
-    const limit = Math.min(rows.length, start + MAX_BATCH_RECORDS)
-    let bytes = HEADER_SIZE
-    for (let end = start; end < limit; end++) {
-      const row = rows[end]!
-      bytes +=
-        hasCompressed && records.compressed.has(row) ? maxBytes : ROW_OVERHEAD + records.sizeOf(row)
-      if (bytes > maxBytes && end > start) return end
-    }
-    return limit
-  }
-
-  async #send({ partition, records, rows, bytes, identity }: EncodedBatch): Promise<ProducedBatch> {
-    const { name: topic, transactionalId } = this.topic
-    const route = identity.producerId === undefined ? PLAIN_ROUTE : IDEMPOTENT_ROUTE
-    let mayBeAppended = false
-    const onFailedAttempt = (error: unknown): void => {
-      // The leader checks the size of the ISR before it appends.
-      mayBeAppended ||= !hasCode(error, ErrorCode.NOT_ENOUGH_REPLICAS)
-    }
-    const leader = this.brokers.leader(topic, partition, { ...route, onFailedAttempt, isFinal })
-    const data = [{ index: partition, records: bytes }]
-    const sending = sendBatches(leader, { topic, transactionalId }, data, PRODUCE_VERSION)
-    const [response] = await sending.catch((error) => {
-      // Only a client that retries reports its attempts.
-      if (mayBeAppended || !this.brokers.withFailover || !(error instanceof KafkaError)) throw error
-      throw new UnsentBatchError(error.code, error.message, { cause: error })
-    })
-    const { errorCode, errorMessage, baseOffset, recordErrors } = response!
-    if (errorCode === ErrorCode.NONE) return { partition, offset: baseOffset, count: rows.length }
-    const [invalid] = recordErrors
-    const at = invalid && records.placeOf(rows[invalid.batchIndex] ?? rows[0]!)
-    const reason = errorMessage ?? errorName(errorCode)
-    const message = at
-      ? `${at}: ${topic}-${partition}: ${invalid.batchIndexErrorMessage ?? reason}`
-      : `${topic}-${partition}: ${reason}`
-    const precedesAppend = isMemoryFull(errorMessage) || errorCode === ErrorCode.NOT_ENOUGH_REPLICAS
-    if (precedesAppend && !mayBeAppended)
-      throw new UnsentBatchError(errorCode as ErrorCode, message)
-    const Rejection = mayBeAppended ? RejectedRetryError : KafkaError
-    throw Object.assign(new Rejection(errorCode as ErrorCode, message), { keyPath: at })
+  /** @throws GapError */
+  #requireNoGap(queue: PartitionQueue): void {
+    const [missing, written] = queue.findGap() ?? []
+    if (missing === undefined) return
+    const startOf = ({ records, rows }: QueuedBatch): string => placeOf(records, rows[0]!)
+    const cause = missing.failure?.error
+    throw new GapError(
+      `${this.topic.name}-${queue.partition} has accepted the batch that starts with ${startOf(written!)}, but lacks the earlier one that starts with ${startOf(missing)} (${cause?.message}). Its leader has lost the producer's state`,
+      { cause },
+    )
   }
 }
 
-const isFinal = (response: unknown): boolean =>
-  isMemoryFull((response as ProduceResponse).responses[0]?.partitionResponses[0]?.errorMessage)
-
-const isTooLarge = (error: unknown): boolean =>
-  error instanceof KafkaError &&
-  (error.code === ErrorCode.MESSAGE_TOO_LARGE || error.code === ErrorCode.RECORD_LIST_TOO_LARGE)
-
-/** Returns the identity of a batch that starts `skipped` records later. */
-function identityAt(identity: BatchIdentity, skipped: number): BatchIdentity {
-  const { baseSequence } = identity
-  if (baseSequence === undefined) return identity
-  return { ...identity, baseSequence: incrementSequence(baseSequence, skipped) }
-}
+const canBeSplit = ({ failure, rows }: QueuedBatch): boolean =>
+  hasCode(failure?.error, ErrorCode.MESSAGE_TOO_LARGE, ErrorCode.RECORD_LIST_TOO_LARGE) &&
+  rows.length > 1

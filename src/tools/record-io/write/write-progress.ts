@@ -1,6 +1,18 @@
-import { addFailureReport, type FailedWrite, isRejection } from './failure-report.ts'
-import type { PackedRecords } from './packed-records.ts'
-import type { PartitionRows } from './topic-writer.ts'
+import {
+  addFailureReport,
+  type FailedWrite,
+  invalidTokenError,
+  type ResumeAdvice,
+} from './failure-report.ts'
+import type { QueuedBatch } from './partition-queue.ts'
+import { type PartitionRows, placeOf } from './partitioning.ts'
+import {
+  splitToken,
+  type UnconfirmedRows,
+  unconfirmedRows,
+  unconfirmedText,
+  withUnconfirmed,
+} from './unconfirmed-rows.ts'
 
 /** The input's name, and for each target `/TOPIC:PARTITIONS:ID` with a list of `,ROUTE=POSITION`. */
 const TOKEN = /^[\w.-]+(\/[\w.-]+:\d+(:[\w-]+)?(,\d+(:\d+)?=\d+)+)*$/
@@ -15,9 +27,6 @@ export const recreatedTargetError = (topic: string): TypeError =>
   new TypeError(
     `the resume token belongs to an earlier topic ${topic}, which was deleted with the written records: omit the token`,
   )
-
-/** Returns the instruction for continuing a write, such as `repeat the command with --resume TOKEN`. */
-export type ResumeAdvice = (token: string) => string
 
 type Targets = ReadonlyMap<string, { readonly partitions: number; readonly topicId?: string }>
 /** By topic and route: the number of written records of a file, or the next offset of a source partition. */
@@ -40,7 +49,9 @@ export class WriteProgress {
   readonly #seen = new Map<string, number>()
   /** The description of the last written record of each route. */
   readonly #last = new Map<string, string>()
-  #inFlight: Batch | undefined
+  /** The last written row of each route in the current step. */
+  readonly #lastRows = new Map<string, readonly [batch: Batch, row: number]>()
+  #unconfirmed: readonly UnconfirmedRows[] = []
   /** The digest of a file's written rows; undefined if it is unknown. */
   #digest: number | undefined = 0
   private readonly input: string
@@ -48,13 +59,15 @@ export class WriteProgress {
 
   /**
    * @param input a name that distinguishes the input from those that a token does not fit
-   * @param token the progress of an earlier attempt
+   * @param token the progress of an earlier attempt, from `settleToken`
    * @throws TypeError if the token is invalid, or does not fit
    */
   constructor(input: string, targets: Targets, token?: string) {
     this.input = input
     this.targets = targets
-    if (token !== undefined) this.#restore(token)
+    if (token === undefined) return
+    const { base, steps } = splitToken(token)
+    for (const each of [base, ...steps]) this.#restore(each)
   }
 
   /** The number of a file's records that all attempts have written. */
@@ -99,25 +112,38 @@ export class WriteProgress {
     return offset < (this.#positions.get(topic)?.get(routeOf(source, partition)) ?? 0)
   }
 
-  /** Records the outcome of a batch. If `send` throws immediately, nothing has been sent. */
-  async track<T>(batch: Batch, send: () => Promise<T>): Promise<T> {
-    this.#inFlight = undefined
-    const sending = send()
-    this.#inFlight = batch
-    const result = await sending
-    this.#inFlight = undefined
-    const { topic, partition, records, rows } = batch
-    this.written += rows.length
-    this.#digest = this.#digestWith(batch)
-    for (const [route, row] of advance(this.#positions, batch)) {
-      this.#last.set(`${topic} ${route}`, `${topic}-${partition} up to ${placeOf(records, row)}`)
-    }
-    return result
+  /** Counts an acknowledged batch. */
+  add(batch: Batch): void {
+    this.written += batch.rows.length
+    this.#digest = digestWith(this.#digest, batch)
+    for (const [route, row] of advance(this.#positions, batch))
+      this.#lastRows.set(`${batch.topic} ${route}`, [batch, row])
   }
 
-  /** Returns the batch that may have been written despite an error. */
-  unconfirmed(error: Error): Batch | undefined {
-    return isRejection(error) ? undefined : this.#inFlight
+  /** Names the rows of a step, before their memory is reused. */
+  endStep(topic: string, unconfirmed: readonly (readonly QueuedBatch[])[]): void {
+    for (const [key, [{ partition, records }, row]] of this.#lastRows)
+      this.#last.set(key, `${topic}-${partition} up to ${placeOf(records, row)}`)
+    this.#lastRows.clear()
+    if (unconfirmed.length === 0) return
+    const assumed = structuredClone(this.#positions)
+    const stepOf = (rows: PartitionRows): string => {
+      const batch = { ...rows, topic }
+      const routes = [...advance(assumed, batch).keys()]
+      const own = new Map(routes.map((route) => [route, assumed.get(topic)!.get(route)!]))
+      return this.#tokenOf(new Map([[topic, own]]), digestWith(0, batch))
+    }
+    const names = {
+      placeOf: ({ records }: PartitionRows, row: number) => placeOf(records, row),
+      stepOf,
+    }
+    this.#unconfirmed = unconfirmed.map((batches) => unconfirmedRows(topic, batches, names))
+  }
+
+  /** The number of records that may have been written despite the failure. */
+  get unconfirmedCount(): number {
+    const batches = this.#unconfirmed.flatMap((each) => each.batches)
+    return batches.reduce((sum, [count]) => sum + count, 0)
   }
 
   /**
@@ -131,33 +157,18 @@ export class WriteProgress {
     advise: ResumeAdvice | undefined,
     event?: FailedWrite['event'],
   ): void {
-    const unknown = this.unconfirmed(error)
-    if (this.written === 0 && unknown === undefined) return
+    const unconfirmed = this.#unconfirmed
+    if (this.written === 0 && unconfirmed.length === 0) return
     addFailureReport(error, {
       event,
       amount: `${this.written} of ${count}`,
       written: [...this.#last.values()],
-      resume: advise?.(this.#token()),
-      unknown: unknown && {
-        target: `${unknown.topic}-${unknown.partition}`,
-        lastPlace: placeOf(unknown.records, unknown.rows.at(-1)!),
-        resume: advise?.(this.#token(unknown)),
-      },
+      resume: advise?.(withUnconfirmed(this.#tokenOf(this.#positions, this.#digest), unconfirmed)),
+      unconfirmed: unconfirmedText(unconfirmed),
     })
   }
 
-  #digestWith(batch: Batch): number | undefined {
-    // The offsets of stored records identify them already.
-    if (this.#digest === undefined || batch.records.sourceOf(batch.rows[0]!) !== undefined)
-      return undefined
-    return withRows(this.#digest, batch)
-  }
-
-  /** @param assumed a batch to count as written */
-  #token(assumed?: Batch): string {
-    const positions = structuredClone(this.#positions)
-    if (assumed !== undefined) advance(positions, assumed)
-    const digest = assumed === undefined ? this.#digest : this.#digestWith(assumed)
+  #tokenOf(positions: Positions, digest: number | undefined): string {
     const suffix = digest === undefined || positions.size === 0 ? '' : `+${digest.toString(16)}`
     const topics = [...positions].map(([topic, routes]) => {
       const entries = [...routes].map(([route, position]) => `${route}=${position}`)
@@ -168,19 +179,21 @@ export class WriteProgress {
     return [this.input, ...topics].join('/') + suffix
   }
 
+  /** Adds the records of a token, or of one of its steps. */
   #restore(text: string): void {
     const token = text.replace(DIGEST, '')
     const digest = DIGEST.exec(text)?.[1]
-    if (!TOKEN.test(token))
-      throw new TypeError('the resume token is invalid: copy it from the error message')
+    if (!TOKEN.test(token)) throw invalidTokenError()
     const [input, ...topics] = token.split('/')
     if (input !== this.input) {
       throw new TypeError(
         'the resume token belongs to another input: use the same source and options, and do not add or remove rows of a file',
       )
     }
-    if (topics.length > 0)
-      this.#digest = digest === undefined ? undefined : Number.parseInt(digest, 16)
+    if (topics.length > 0 && this.#digest !== undefined) {
+      const addend = Number.parseInt(digest ?? '', 16)
+      this.#digest = digest === undefined ? undefined : (this.#digest + addend) >>> 0
+    }
     for (const part of topics) {
       const [target, ...entries] = part.split(',')
       const [topic, partitions, id = ''] = target!.split(':') as [string, string, string?]
@@ -191,13 +204,17 @@ export class WriteProgress {
           `the resume token requires the target ${topic} with ${partitions} partitions`,
         )
       }
-      const pairs = entries.map((each) => each.split('='))
-      this.#positions.set(
-        topic,
-        new Map(pairs.map(([route, position]) => [route!, Number(position)])),
-      )
+      const routes = this.#positions.getOrInsertComputed(topic, () => new Map())
+      for (const [route, position] of entries.map((each) => each.split('=')))
+        routes.set(route!, Number(position))
     }
   }
+}
+
+function digestWith(digest: number | undefined, batch: Batch): number | undefined {
+  // The offsets of stored records identify them already.
+  if (digest === undefined || batch.records.sourceOf(batch.rows[0]!) !== undefined) return undefined
+  return withRows(digest, batch)
 }
 
 /** Adds rows to a digest that does not depend on their order. */
@@ -213,9 +230,6 @@ function withRows(digest: number, { records, rows }: Batch): number {
 
 const routeOf = (source: number | undefined, partition: number): string =>
   source === undefined ? String(partition) : `${source}:${partition}`
-
-const placeOf = (records: PackedRecords, row: number): string =>
-  records.placeOf(row)!.replace(/: the (record|event)$/, '')
 
 /** Moves the positions past a batch, and returns the last row of each route. */
 function advance(

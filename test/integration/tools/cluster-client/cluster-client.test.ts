@@ -4,6 +4,7 @@ import { LazyConnections } from '../../../../src/tools/cli/context/connections.t
 import { runCommand } from '../../../../src/tools/cli/run.ts'
 import { assertMatch, containing } from '../../../support/assert-match.ts'
 import {
+  produceTo,
   restartDuringRequest,
   startKafka,
   startKafkaCluster,
@@ -14,7 +15,7 @@ import { until } from '../../../support/until.ts'
 t.test('the client rediscovers a leader or coordinator after it moves', async (t) => {
   const { broker, kafka } = await startKafka(t, { seed: { topics: { orders: {} } } })
   const leader = broker.faults.error('Produce', 'NOT_LEADER_OR_FOLLOWER', { times: 2 })
-  t.match(await kafka.produce('orders', [{ value: 'a' }]), { produced: 1 })
+  assertMatch(t, await produceTo(kafka, 'orders', [{ value: 'a' }]), [{ count: 1 }])
   t.equal(leader.hits, 2)
   const coordinator = broker.faults.error('OffsetCommit', 'NOT_COORDINATOR', { times: 2 })
   t.match(await kafka.commitOffsets('billing', { orders: 0 }), { lag: 1 })
@@ -23,10 +24,10 @@ t.test('the client rediscovers a leader or coordinator after it moves', async (t
 
 t.test('a producer waits for a restarting broker', async (t) => {
   const { broker, kafka } = await startKafka(t, { seed: { topics: { orders: {} } } })
-  await kafka.produce('orders', [{ value: 'before' }])
+  await produceTo(kafka, 'orders', [{ value: 'before' }])
   let produced: Promise<unknown> = Promise.resolve()
   await restartDuringRequest(broker, kafka, () => {
-    produced = kafka.produce('orders', [{ value: 'after' }])
+    produced = produceTo(kafka, 'orders', [{ value: 'after' }])
     return produced
   })
   await produced
@@ -54,7 +55,7 @@ t.test('an unreachable advertised address is reported', async (t) => {
   broker.advertise(address)
   const message = `broker 1 advertises ${address}, which is unreachable from this host`
   await t.rejects(kafka.topics(), { name: 'UnreachableError', message: containing(message) })
-  await t.rejects(kafka.produce('orders', [{ value: 'a' }]), {
+  await t.rejects(produceTo(kafka, 'orders', [{ value: 'a' }]), {
     name: 'UnreachableError',
     message: containing(message),
   })
@@ -80,7 +81,7 @@ t.test('all operations work after the first broker has died', async (t) => {
   assertMatch(t, await kafka.topics(), { topics: [{ name: 'orders', messageCount: 1 }] })
   assertMatch(t, await kafka.groups(), { groups: [] })
   t.match(await kafka.createTopic({ name: 'payments' }), { name: 'payments' })
-  t.match(await kafka.produce('payments', [{ value: 'paid' }]), { produced: 1 })
+  assertMatch(t, await produceTo(kafka, 'payments', [{ value: 'paid' }]), [{ count: 1 }])
   await kafka.deleteTopics(['payments'])
   assertMatch(t, await kafka.topics(), { topics: [{ name: 'orders' }] })
 })

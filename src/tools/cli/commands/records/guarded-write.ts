@@ -1,11 +1,10 @@
 import { withAdvice } from '../../../../util/error-message.ts'
-import { Admin } from '../../../admin/admin.ts'
-import { IdempotentProducer } from '../../../record-io/write/idempotent-producer.ts'
-import type { SendBatch } from '../../../record-io/write/record-import.ts'
+import type { Sending } from '../../../record-io/write/record-import.ts'
+import type { Guard } from '../../../record-io/write/topic-writer.ts'
 import type { CommandContext } from '../../context/command.ts'
 import { WriteWatch } from './write-watch.ts'
 
-/** The time in ms for which an interrupted command waits for the outcome of the batch in flight. */
+/** The time in ms for which an interrupted command waits for the responses to the requests in flight. */
 const GRACE_MS = 900
 
 /**
@@ -15,21 +14,15 @@ const GRACE_MS = 900
  */
 export async function guardedWrite(
   call: CommandContext,
-  write: (producer: IdempotentProducer, guard: SendBatch) => Promise<void>,
+  write: (sending: Required<Sending>) => Promise<void>,
 ): Promise<void> {
-  const { brokers } = await call.kafka()
-  const admin = new Admin(() => brokers)
-  const producer = await brokers.withFailover(() => IdempotentProducer.create(admin))
+  const kafka = await call.kafka()
+  const producer = await kafka.newProducer()
   const losses: string[] = []
-  const watch = new WriteWatch(brokers, (loss) => losses.push(loss))
-  const unlessInterrupted = interruptible(call)
-  const guard: SendBatch = (topic, send) =>
-    unlessInterrupted(send).then((batch) => {
-      watch.acknowledged(topic, batch)
-      return batch
-    })
+  const watch = new WriteWatch(kafka.brokers, (loss) => losses.push(loss))
+  const onWritten = watch.acknowledged.bind(watch)
   try {
-    await write(producer, guard)
+    await write({ producer, guard: interruptible(call), onWritten })
   } catch (error) {
     for (const loss of losses) call.notify(`warning: ${loss}`)
     throw error
@@ -49,28 +42,26 @@ export class InterruptedError extends Error {}
  *
  * @param graceMs the time for which a running step may still finish
  */
-export function interruptible(
-  call: CommandContext,
-  graceMs = GRACE_MS,
-): <T>(send: () => Promise<T>) => Promise<T> {
+export function interruptible(call: CommandContext, graceMs = GRACE_MS): Guard {
   let stopCode: number | undefined
-  let abandonBatch = (): void => {}
+  /** Rejects each running step. */
+  const running = new Set<(error: Error) => void>()
   const interruption = (): Error => {
     call.setExitCode?.(stopCode!)
     return new InterruptedError('the write was interrupted')
   }
   call.onStopSignal((exitCode) => {
     stopCode = exitCode
-    call.clock.after(graceMs, () => abandonBatch())
+    call.clock.after(graceMs, () => {
+      for (const reject of running) reject(interruption())
+    })
   })
   return (send) => {
     if (stopCode !== undefined) throw interruption()
     return new Promise((resolve, reject) => {
-      abandonBatch = () => reject(interruption())
+      running.add(reject)
       send()
-        .finally(() => {
-          abandonBatch = () => {}
-        })
+        .finally(() => running.delete(reject))
         .then(resolve, reject)
     })
   }

@@ -25,7 +25,7 @@ import {
 } from '../../../record-io/schemas/schema-id-evidence.ts'
 import type { SchemaSerializer } from '../../../record-io/schemas/schema-serializer.ts'
 import type { TopicSerializers } from '../../../record-io/schemas/topic-serializers.ts'
-import { importCommand } from '../../../record-io/write/import-command.ts'
+import { importCommand, resumeCommand } from '../../../record-io/write/import-command.ts'
 import {
   type PreviewRecord,
   previewDecoder,
@@ -34,6 +34,7 @@ import {
 import { RecordImport } from '../../../record-io/write/record-import.ts'
 import { RecordSpool } from '../../../record-io/write/record-spool.ts'
 import { RetainedSource } from '../../../record-io/write/retained-source.ts'
+import { settleToken } from '../../../record-io/write/unconfirmed-rows.ts'
 import type { WriteProgress } from '../../../record-io/write/write-progress.ts'
 import type { CommandOutput } from '../../context/command.ts'
 import type { KafkaOperations } from '../../context/kafka-operations.ts'
@@ -196,7 +197,9 @@ async function checkFile(context: ImportContext): Promise<CheckedFile> {
   const isShifted = call.isGiven('speed') || call.isGiven('shift-field')
   const target = await planTopic(call, topic, input, ...(isShifted ? [] : [EXPIRED_ADVICE]))
   const topics = new Map([[topic, target]])
-  const written = input.progress(topics, call.value('resume'))
+  const token = call.value('resume')
+  const settled = token && (await settleToken(kafka.brokers, token, resumeCommand))
+  const written = input.progress(topics, settled)
   if (target.isNew && written.total > 0) {
     throw new Error(`topic ${topic} no longer exists: import the whole file, without --resume`)
   }

@@ -1,5 +1,11 @@
+import type { Clock } from '../../../../env/time/clock.ts'
 import { FULL_BYTES, PackedRecords } from '../../../record-io/write/packed-records.ts'
 import type { LineBlock } from '../../terminal/input-lines.ts'
+
+/** A block of this size shows that the input arrives faster than it is read. */
+const BULK_BYTES = 16 * 1024
+/** The time in ms for which such a block waits for the next one. */
+const LINGER_MS = 50
 
 /** Consecutive lines whose records are written together. */
 export interface LineWindow {
@@ -29,10 +35,12 @@ export class LineWindows {
   #onChange = (): void => {}
   private readonly input: AsyncIterator<LineBlock>
   private readonly convert: ConvertLines
+  private readonly clock: Clock
 
-  constructor(input: AsyncIterator<LineBlock>, convert: ConvertLines) {
+  constructor(input: AsyncIterator<LineBlock>, convert: ConvertLines, clock: Clock) {
     this.input = input
     this.convert = convert
+    this.clock = clock
   }
 
   /**
@@ -42,11 +50,8 @@ export class LineWindows {
    */
   async next(): Promise<LineWindow | undefined> {
     void this.#read()
-    while (this.#isConverting || (this.#blocks.length === 0 && !this.#isEnded)) {
-      await new Promise<void>((resolve) => {
-        this.#onChange = resolve
-      })
-    }
+    let isIdle = false
+    while (this.#isConverting || this.#expectsMore(isIdle)) isIdle = await this.#waitForChange()
     if (this.#blocks.length === 0) {
       if (this.#failure !== undefined) throw this.#failure.error
       return undefined
@@ -61,6 +66,26 @@ export class LineWindows {
     return window
   }
 
+  /** @param isIdle whether nothing has arrived for {@link LINGER_MS} */
+  #expectsMore(isIdle: boolean): boolean {
+    if (this.#isEnded || this.#isFull) return false
+    const last = this.#blocks.at(-1)
+    return last === undefined || (last.bytes.length >= BULK_BYTES && !isIdle)
+  }
+
+  get #isFull(): boolean {
+    return this.#records.isFull || this.#bytes >= FULL_BYTES
+  }
+
+  /** @returns whether lines have waited for {@link LINGER_MS} without a change */
+  async #waitForChange(): Promise<boolean> {
+    const { promise, resolve } = Promise.withResolvers<boolean>()
+    this.#onChange = () => resolve(false)
+    const timer =
+      this.#blocks.length > 0 ? this.clock.after(LINGER_MS, () => resolve(true)) : undefined
+    return promise.finally(() => timer?.cancel())
+  }
+
   /** Ends the reading. A read that is still waiting remains the caller's concern. */
   stop(): void {
     this.#isEnded = true
@@ -70,7 +95,7 @@ export class LineWindows {
     if (this.#isReading) return
     this.#isReading = true
     try {
-      while (!this.#isEnded && !this.#records.isFull && this.#bytes < FULL_BYTES) {
+      while (!this.#isEnded && !this.#isFull) {
         const { done, value } = await this.input.next()
         this.#isEnded ||= done === true
         if (!this.#isEnded) await this.#add(value)

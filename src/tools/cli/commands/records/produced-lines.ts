@@ -1,56 +1,19 @@
 import { crc32c } from '../../../../protocol/records/crc32c.ts'
 import { addToMessage, withAdvice } from '../../../../util/error-message.ts'
-import { addFailureReport, isRejection } from '../../../record-io/write/failure-report.ts'
+import { unknownPartitionError } from '../../../cluster-client/cluster-client.ts'
+import { addFailureReport } from '../../../record-io/write/failure-report.ts'
 import { resumeCommand } from '../../../record-io/write/import-command.ts'
-import { Partitioner, type PartitionRows, roundsOf } from '../../../record-io/write/topic-writer.ts'
-import { UsageError } from '../../parsing/usage.ts'
+import { PackedRecords } from '../../../record-io/write/packed-records.ts'
+import type { QueuedBatch } from '../../../record-io/write/partition-queue.ts'
+import { Partitioner, type PartitionRows, roundsOf } from '../../../record-io/write/partitioning.ts'
+import {
+  unconfirmedRows,
+  unconfirmedText,
+  withUnconfirmed,
+} from '../../../record-io/write/unconfirmed-rows.ts'
 import { LineBlock } from '../../terminal/input-lines.ts'
+import { type LineToken, parseLineToken, stepText, tokenText } from './line-token.ts'
 import type { LineWindow } from './line-windows.ts'
-
-/**
- * The number of leading lines; the end and the partition count of the next round, with its {@link Position}; the
- * topic's id; and the digest of the written lines. Without the digest, the lines are not compared.
- */
-const TOKEN =
-  /^(\d{1,15})(?:\.(\d{1,15})-(\d{1,10})-(\d{1,10})-(\d{1,15}))?(?:\+([\w-]+))?(?::([0-9a-f]{1,8}))?$/
-
-/** The partitions of a round are written in ascending order. This one has been written up to a line, exclusively. */
-interface Position {
-  readonly partition: number
-  readonly line: number
-}
-
-/** A round that is partly written. */
-interface OpenRound {
-  /** The number after that of its last line. */
-  readonly end: number
-  readonly partitions: number
-  position: Position
-}
-
-/** The lines and rows of a window that are written together. */
-interface Round extends LineWindow {
-  readonly rows: readonly number[]
-}
-
-/** Removes the lines before a number from some blocks, and returns them. */
-function takeLines(blocks: LineBlock[], end: number): LineBlock[] {
-  const taken = blocks.splice(
-    0,
-    blocks.findIndex(({ first, count }) => first + count > end),
-  )
-  const [last, rest] = blocks[0]!.splitAt(end - blocks[0]!.first)
-  blocks[0] = rest
-  return [...taken, last]
-}
-
-const isBefore = (partition: number, line: number, position: Position): boolean =>
-  partition < position.partition || (partition === position.partition && line < position.line)
-
-const positionAfter = ({ partition, records, rows }: PartitionRows): Position => ({
-  partition,
-  line: records.positionOf(rows.at(-1)!) + 1,
-})
 
 /** The lines of its input that `samsa produce` has written. Their numbers are zero-based. */
 export class ProducedLines {
@@ -61,21 +24,23 @@ export class ProducedLines {
   /** The number of leading lines that are all written, and their checksum. */
   #prefix = 0
   #prefixChecksum = 0
-  #open: OpenRound | undefined
-  /** The lines and records of the open round, once they have been read. */
-  #round: Round | undefined
+  /** For each partition that has later lines, the number of the line after its last one. */
+  #ahead = new Map<number, number>()
+  /** The partition count for which {@link #ahead} is valid. */
+  #partitions = 0
+  /** The lines after the prefix, while they are written. */
+  #window: LineWindow | undefined
   /** The digest of the resume token, until it has been compared. */
   #expectedDigest: number | undefined
   /** The last written line, by partition. */
   readonly #last = new Map<number, number>()
-  #inFlight: PartitionRows | undefined
   private readonly topic: string
   private readonly partition: number | undefined
   readonly unit: 'line' | 'value'
 
   /**
    * @param partition that of all records, if the user has chosen it
-   * @param token from the error of an earlier attempt
+   * @param token the progress of an earlier attempt, from `settleToken`
    * @throws UsageError
    */
   constructor(
@@ -88,17 +53,12 @@ export class ProducedLines {
     this.partition = partition
     this.unit = unit
     if (token === undefined) return
-    const [, prefix, end, partitions, openPartition, line, topicId, digest] =
-      TOKEN.exec(token) ?? []
-    if (prefix === undefined || Number(end) <= Number(prefix)) {
-      throw new UsageError('the resume token is invalid: copy it from the error message')
-    }
-    this.#prefix = Number(prefix)
+    const { prefix, ahead, partitions, topicId, digest } = parseLineToken(token)
+    this.#prefix = prefix
+    this.#ahead = ahead
+    this.#partitions = partitions
     this.topicId = topicId
-    this.#expectedDigest = digest === undefined ? undefined : Number.parseInt(digest, 16)
-    if (end === undefined) return
-    const position = { partition: Number(openPartition), line: Number(line) }
-    this.#open = { end: Number(end), partitions: Number(partitions), position }
+    this.#expectedDigest = digest
   }
 
   /**
@@ -108,7 +68,7 @@ export class ProducedLines {
    */
   addSummaryTo(error: Error, isRepeatable: boolean): void {
     const count = this.#prefix
-    if (this.#open !== undefined) {
+    if (this.#ahead.size > 0) {
       addToMessage(error, '; nothing more was produced, so the resume token is still valid')
     } else if (count === 0) {
       addToMessage(error, '; nothing was produced')
@@ -121,155 +81,173 @@ export class ProducedLines {
   /**
    * Reads the lines that the resume token covers.
    *
-   * @returns those of its open round, and the rest of the block in which they end
+   * @returns those after its prefix, and the rest of the block in which they end
    * @throws Error if the token belongs to another input
    */
   async skip(input: AsyncIterator<LineBlock>): Promise<[open: LineBlock, rest: LineBlock]> {
-    const end = this.#open?.end ?? this.#prefix
+    const end = this.#ahead.values().reduce((max, line) => Math.max(max, line), this.#prefix)
     const open: LineBlock[] = []
     let rest = LineBlock.of([], 0)
     while (rest.first < end) {
       const { done, value } = await input.next()
       if (done) throw otherInputError('it is for a longer input')
       const [covered, later] = value.splitAt(Math.min(value.count, end - value.first))
-      const [written, inRound] = covered.splitAt(
+      const [written, partial] = covered.splitAt(
         Math.min(covered.count, Math.max(0, this.#prefix - value.first)),
       )
       this.#addToChecksum(written)
-      if (inRound.count > 0) open.push(inRound)
+      if (partial.count > 0) open.push(partial)
       rest = later
     }
-    if (this.#open === undefined) this.#requireSameLines()
+    if (this.#ahead.size === 0) this.#requireSameLines()
     return [LineBlock.of([], this.#prefix).concat(open), rest]
   }
 
   /**
-   * Yields the unwritten records of a window. A round counts as written when the next one is requested.
+   * Starts a window, and returns its unwritten records.
    *
-   * @throws Error if the resume token does not fit
+   * @throws Error if the resume token does not fit, KafkaError if the topic lacks the chosen partition
    */
-  *rounds(window: LineWindow, partitions: number): Generator<PartitionRows[]> {
+  rounds(window: LineWindow, partitions: number): Iterable<PartitionRows[]> {
+    const { partition, topic } = this
     const { records } = window
-    const blocks = [...window.blocks]
-    const all = records.rows()
-    const used = this.partition === undefined ? partitions : 1
-    // The window of a resume token is one round of the earlier attempt.
-    for (const rows of this.#open ? [all] : roundsOf(records, all, used)) {
-      const isLast = rows.at(-1) === records.count - 1
-      const own = isLast ? blocks : takeLines(blocks, records.positionOf(rows.at(-1)!) + 1)
-      yield this.#begin({ blocks: own, records, rows }, partitions)
-      this.finish(own)
-    }
-  }
-
-  #begin(round: Round, partitions: number): PartitionRows[] {
-    const { records, blocks } = round
-    const end = blocks.at(-1)!.first + blocks.at(-1)!.count
-    const open = this.#open ?? { end, partitions, position: { partition: 0, line: 0 } }
-    if (open.partitions !== partitions) {
+    const isResumed = this.#ahead.size > 0
+    if (isResumed && this.#partitions !== partitions) {
       throw new TypeError(
-        `the resume token requires the target ${this.topic} with ${open.partitions} partitions`,
+        `the resume token requires the target ${topic} with ${this.#partitions} partitions`,
       )
     }
-    const rows: number[] = []
-    for (const row of round.rows) {
-      const line = records.positionOf(row)
-      const partition =
-        this.partition ?? records.partitionByKey(row, partitions) ?? line % partitions
-      records.setPartition(row, partition)
-      if (!isBefore(partition, line, open.position)) rows.push(row)
+    if (partition !== undefined && partition >= partitions)
+      throw unknownPartitionError(topic, partition)
+    for (let row = 0; row < records.count; row++) {
+      const chosen = partition ?? records.partitionByKey(row, partitions)
+      records.setPartition(row, chosen ?? records.positionOf(row) % partitions)
     }
-    this.#open = open
-    this.#round = round
+    this.#partitions = partitions
+    this.#window = window
     this.#requireSameLines()
-    return new Partitioner(partitions)
-      .divide(records, rows)
-      .sort((a, b) => a.partition - b.partition)
+    const all = records.rows()
+    const rows = isResumed ? all.filter((row) => !this.#isWritten(row)) : all
+    const partitioner = new Partitioner(partitions)
+    return roundsOf(records, rows, partition === undefined ? partitions : 1).map((round) =>
+      partitioner.divide(records, round),
+    )
   }
 
-  /** Records the outcome of a batch. If `send` throws immediately, nothing has been sent. */
-  async track<T>(batch: PartitionRows, send: () => Promise<T>): Promise<T> {
-    this.#inFlight = undefined
-    const sending = send()
-    this.#inFlight = batch
-    const result = await sending
-    this.#inFlight = undefined
-    const position = positionAfter(batch)
-    this.#open!.position = position
-    this.#last.set(batch.partition, position.line - 1)
+  #isWritten(row: number): boolean {
+    const { records } = this.#window!
+    return records.positionOf(row) < (this.#ahead.get(records.partitionOf(row)!) ?? 0)
+  }
+
+  /** Counts an acknowledged batch. */
+  add(batch: PartitionRows): void {
+    const line = lastLineOf(batch)
+    this.#ahead.set(batch.partition, line + 1)
+    this.#last.set(batch.partition, line)
     this.count += batch.rows.length
-    return result
   }
 
-  /** Marks the next lines as done. */
-  finish(blocks: readonly LineBlock[]): void {
+  /** Marks the lines of a window as done. */
+  finish({ blocks }: LineWindow): void {
     for (const block of blocks) {
       this.#addToChecksum(block)
       this.#prefix += block.count
     }
-    this.#open = undefined
-    this.#round = undefined
+    this.#ahead.clear()
+    this.#window = undefined
   }
 
   /** Adds the progress to an error, unless certainly nothing was written. */
-  addTo(error: Error): void {
-    const unknown = isRejection(error) ? undefined : this.#inFlight
-    if (this.count === 0 && unknown === undefined) return
+  addTo(error: Error, batches: readonly (readonly QueuedBatch[])[] = []): void {
+    if (this.count === 0 && batches.length === 0) return
+    const { topic } = this
     const place = (line: number): string => `${this.unit} ${line + 1}`
-    const target = (partition: number): string => `${this.topic}-${partition}`
+    const lines = this.#lines()
+    const unconfirmed = batches.map((own) =>
+      unconfirmedRows(topic, own, {
+        placeOf: ({ records }, row) => place(records.positionOf(row)),
+        stepOf: (batch) =>
+          stepText(batch.partition, lastLineOf(batch) + 1, digestOf(0, lines, batch)),
+      }),
+    )
     addFailureReport(error, {
       amount: `${this.count} of the`,
       written: [...this.#last].map(
-        ([partition, line]) => `${target(partition)} up to ${place(line)}`,
+        ([partition, line]) => `${topic}-${partition} up to ${place(line)}`,
       ),
-      resume: resumeCommand(this.#token(this.#open?.position)),
-      unknown: unknown && {
-        target: target(unknown.partition),
-        lastPlace: place(positionAfter(unknown).line - 1),
-        resume: resumeCommand(this.#token(positionAfter(unknown))),
-      },
+      resume: resumeCommand(
+        withUnconfirmed(tokenText(this.#token(), batches.length > 0), unconfirmed),
+      ),
+      unconfirmed: unconfirmedText(unconfirmed),
     })
   }
 
-  #addToChecksum({ bytes }: LineBlock): void {
-    if (bytes.length > 0)
-      this.#prefixChecksum = crc32c(bytes, 0, bytes.length, this.#prefixChecksum)
+  #addToChecksum(block: LineBlock): void {
+    this.#prefixChecksum = checksumWith(this.#prefixChecksum, block)
   }
 
   #requireSameLines(): void {
     const expected = this.#expectedDigest
     this.#expectedDigest = undefined
-    if (expected === undefined || expected === this.#digest(this.#open?.position)) return
-    const unchecked = resumeCommand(this.#token(this.#open?.position).split(':')[0]!)
+    if (expected === undefined) return
+    const token = this.#token(this.#prefix)
+    if (expected === token.digest) return
     throw withAdvice(
       otherInputError('the lines that it skips have changed'),
-      `To skip those lines anyway, ${unchecked}`,
+      `To skip those lines anyway, ${resumeCommand(tokenText({ ...token, digest: undefined }))}`,
     )
   }
 
-  /** Covers only the written lines, so that the user can correct the others. */
-  #digest(position: Position | undefined): number {
-    if (position === undefined) return this.#prefixChecksum
-    const round = this.#round!
-    const { blocks, records } = round
-    const lines = blocks[0]!.concat(blocks.slice(1))
-    let digest = this.#prefixChecksum
-    for (const row of round.rows) {
-      const line = records.positionOf(row)
-      if (!isBefore(records.partitionOf(row)!, line, position)) continue
-      digest = (digest + hashOf(line, lines.lineAt(line - lines.first))) >>> 0
-    }
-    return digest
+  /** Returns the lines of the window. */
+  #lines(): LineBlock {
+    return LineBlock.of([], this.#prefix).concat(this.#window?.blocks ?? [])
   }
 
-  #token(position: Position | undefined): string {
-    const isStarted = position !== undefined && position.line > 0
-    const open = isStarted
-      ? `.${this.#open!.end}-${this.#open!.partitions}-${position.partition}-${position.line}`
-      : ''
-    const id = this.topicId === undefined ? '' : `+${this.topicId}`
-    return `${this.#prefix}${open}${id}:${this.#digest(position).toString(16)}`
+  /** Returns the number of the first line that has not been written. */
+  #firstOpenLine(): number {
+    if (this.#window === undefined) return this.#prefix
+    const { records } = this.#window
+    const row = records.rows().find((each) => !this.#isWritten(each))
+    return row === undefined ? this.#prefix : records.positionOf(row)
   }
+
+  /** Its digest covers only the written lines, so that the user can correct the others. */
+  #token(prefix = this.#firstOpenLine()): LineToken {
+    const lines = this.#lines()
+    let digest = checksumWith(this.#prefixChecksum, lines.splitAt(prefix - this.#prefix)[0])
+    const ahead = new Map<number, number>()
+    const records = this.#window?.records ?? new PackedRecords()
+    const later = records.rows().filter((row) => records.positionOf(row) >= prefix)
+    const rows = later.filter((row) => this.#isWritten(row))
+    digest = digestOf(digest, lines, { records, rows })
+    // A partition without an open line gets the last position of all, so that neighbours can share an entry.
+    const end = rows.length === 0 ? prefix : records.positionOf(rows.at(-1)!) + 1
+    for (const row of rows) ahead.set(records.partitionOf(row)!, end)
+    for (const row of later) {
+      const [partition, line] = [records.partitionOf(row)!, records.positionOf(row)]
+      if (!this.#isWritten(row) && line < (ahead.get(partition) ?? 0)) ahead.set(partition, line)
+    }
+    return { prefix, ahead, partitions: this.#partitions, topicId: this.topicId, digest }
+  }
+}
+
+const lastLineOf = ({ records, rows }: PartitionRows): number => records.positionOf(rows.at(-1)!)
+
+const checksumWith = (checksum: number, { bytes }: LineBlock): number =>
+  bytes.length === 0 ? checksum : crc32c(bytes, 0, bytes.length, checksum)
+
+/** Adds the lines of some rows to a digest. */
+function digestOf(
+  digest: number,
+  lines: LineBlock,
+  { records, rows }: Pick<PartitionRows, 'records' | 'rows'>,
+): number {
+  let sum = digest
+  for (const row of rows) {
+    const line = records.positionOf(row)
+    sum = (sum + hashOf(line, lines.lineAt(line - lines.first))) >>> 0
+  }
+  return sum
 }
 
 /** Depends on the line's number too, so that a sum of hashes changes if lines are reordered. */

@@ -2,7 +2,15 @@ import { ErrorCode, KafkaError } from '../../../../protocol/errors.ts'
 import { counted } from '../../../../util/format.ts'
 import { knownTopic } from '../../../cluster-client/metadata.ts'
 import { InvalidValueError } from '../../../record-io/schemas/schema-serializer.ts'
+import { resumeCommand } from '../../../record-io/write/import-command.ts'
 import { PackedRecords } from '../../../record-io/write/packed-records.ts'
+import type { PartitionRows } from '../../../record-io/write/partitioning.ts'
+import {
+  type Guard,
+  type ProducedBatch,
+  TopicWriter,
+} from '../../../record-io/write/topic-writer.ts'
+import { settleToken } from '../../../record-io/write/unconfirmed-rows.ts'
 import { recreatedTargetError, shortId } from '../../../record-io/write/write-progress.ts'
 import type { CommandOutput } from '../../context/command.ts'
 import type { KafkaOperations } from '../../context/kafka-operations.ts'
@@ -24,6 +32,8 @@ import { WriteWatch } from './write-watch.ts'
 
 /** Maximum number of partitions that the confirmation lists. */
 const MAX_LISTED = 4
+/** Maximum time in ms to wait for a topic to be auto-created. */
+const CREATION_TIMEOUT_MS = 3000
 
 interface WrittenRange {
   readonly partition: number
@@ -38,10 +48,9 @@ class ReportingProducer {
   /** By partition. */
   readonly #ranges = new Map<number, WrittenRange>()
   readonly #watch: WriteWatch
-  /** Guards each batch. */
-  readonly #unlessInterrupted: ReturnType<typeof interruptible>
-  /** Guards a whole write, which also waits for metadata and a producer id. */
-  readonly #unlessAbandoned: ReturnType<typeof interruptible>
+  readonly #guard: Guard
+  #writer: TopicWriter | undefined
+  private readonly call: ProduceCall
   private readonly operations: KafkaOperations
   private readonly topic: string
   private readonly written: ProducedLines
@@ -52,11 +61,11 @@ class ReportingProducer {
     topic: string,
     written: ProducedLines,
   ) {
+    this.call = call
     this.operations = operations
     this.topic = topic
     this.written = written
-    this.#unlessInterrupted = interruptible(call)
-    this.#unlessAbandoned = interruptible(call)
+    this.#guard = interruptible(call)
     const warn = (loss: string): void => call.printStderr(errorLine(`warning: ${loss}`))
     this.#watch = new WriteWatch(operations.brokers, warn)
   }
@@ -68,35 +77,48 @@ class ReportingProducer {
   async write(window: LineWindow): Promise<void> {
     const { written } = this
     const { records } = window
-    const send = async (): Promise<void> => {
-      if (written.count === 0) this.#createdTopic = await this.#isTopicMissing()
-      await this.#produceBatches(window)
-    }
     try {
-      if (records.count > 0) await this.#unlessAbandoned(send)
-      else written.finish(window.blocks)
+      if (records.count > 0) {
+        const partitions = await this.#guard(() => this.#prepare())
+        await this.#writer!.write(written.rounds(window, partitions))
+      }
     } catch (error) {
-      if (!(error instanceof Error)) throw error
-      written.addTo(error)
+      if (error instanceof Error) written.addTo(error, this.#writer?.unconfirmed)
       throw error
     }
+    written.finish(window)
     for (let row = 0; row < records.count && this.#areTombstones; row++)
       this.#areTombstones = records.recordAt(row).value === null
   }
 
-  async #produceBatches(window: LineWindow): Promise<void> {
-    const { topic, written, operations: kafka } = this
-    const divide = (partitions: number) => written.rounds(window, partitions)
-    const batches = await kafka.produceRows(topic, divide, async (batch, send) => {
-      written.topicId ??= shortId(kafka.brokers.knownTopicId(topic))
-      const produced = await written.track(batch, () => this.#unlessInterrupted(send))
-      this.#watch.acknowledged(topic, produced)
-      return produced
-    })
-    for (const { partition, offset, count } of batches) {
-      const firstOffset = this.#ranges.get(partition)?.firstOffset ?? offset
-      this.#ranges.set(partition, { partition, firstOffset, lastOffset: offset + count - 1 })
-    }
+  /** Creates the writer for the first window. @returns the topic's current partition count */
+  async #prepare(): Promise<number> {
+    const { call, topic: name, written, operations: kafka } = this
+    const countPartitions = () => kafka.partitionCount(name, CREATION_TIMEOUT_MS)
+    if (this.#writer !== undefined) return countPartitions()
+    const [isMissing, producer] = await Promise.all([this.#isTopicMissing(), kafka.newProducer()])
+    this.#createdTopic = isMissing
+    const partitions = await countPartitions()
+    written.topicId ??= shortId(kafka.brokers.knownTopicId(name))
+    this.#writer = new TopicWriter(
+      kafka.brokers,
+      { name },
+      {
+        producer,
+        nowMs: () => call.recordTimeMs(),
+        guard: this.#guard,
+        onWritten: (batch, produced) => this.#onWritten(batch, produced),
+      },
+    )
+    return partitions
+  }
+
+  #onWritten(batch: PartitionRows, produced: ProducedBatch): void {
+    const { partition, offset, count } = produced
+    this.written.add(batch)
+    this.#watch.acknowledged(this.topic, produced)
+    const firstOffset = this.#ranges.get(partition)?.firstOffset ?? offset
+    this.#ranges.set(partition, { partition, firstOffset, lastOffset: offset + count - 1 })
   }
 
   get json(): { produced: number; createdTopic: boolean; partitions: WrittenRange[] } {
@@ -165,7 +187,9 @@ async function produce(
   const [topic, ...values] = call.args
   const unit = values.length > 0 ? 'value' : 'line'
   const convert = await lineConverter(call, openStore)
-  const written = new ProducedLines(topic!, call.integer('partition'), unit, call.value('resume'))
+  const token = call.value('resume')
+  const settled = token && (await settleToken((await call.kafka()).brokers, token, resumeCommand))
+  const written = new ProducedLines(topic!, call.integer('partition'), unit, settled)
   if (written.topicId !== undefined) await requireSameTarget(call, written.topicId)
   const producer = new ReportingProducer(call, await call.kafka(), topic!, written)
   const unlessInterrupted = interruptible(call, 0)
@@ -209,7 +233,7 @@ function inputWindows(
       await convert(open, records)
       yield { blocks: [open], records }
     }
-    later = new LineWindows(startingWith(rest, blocks), convert)
+    later = new LineWindows(startingWith(rest, blocks), convert, call.clock)
     for (let window = await later.next(); window; window = await later.next()) yield window
   }
   const all = windows()

@@ -53,6 +53,7 @@ async function resendThrough(call: ResendCall, selection: ResendSelection): Prom
     brokers,
     to: call.value('to'),
     resume: call.value('resume'),
+    advise: resumeCommand,
     canSelectionMove: canSelectionMove(call, range),
     times: testedRange(selectedTimes(range)),
     nowMs: () => call.recordTimeMs(),
@@ -64,7 +65,7 @@ async function resendThrough(call: ResendCall, selection: ResendSelection): Prom
   const { targets } = plan
   const isDryRun = call.has('dry-run')
   if (!isDryRun) {
-    await guardedWrite(call, (producer, guard) => plan.write(producer, resumeCommand, guard))
+    await guardedWrite(call, plan.write)
   }
   const total = targets.reduce((sum, { count }) => sum + count, 0)
   const verb = isDryRun ? 'would resend' : 'resent'

@@ -51,14 +51,15 @@ export async function writeInput(
   const { brokers } = await call.kafka()
   const status = new WriteStatus(call.clock, checked)
   const warnings: string[] = []
-  await guardedWrite(call, (producer, guard) => {
+  await guardedWrite(call, (sending) => {
     const wait = interruptibleWait(call)
     const pacer = new Pacer(call.clock, (ms) => {
       const isLong = ms > MAX_WAIT_MS
       if (isLong) progress.update(`${status.text}, next in ${formatDuration(ms)}`)
       return wait(Math.min(ms, MAX_WAIT_MS))
     })
-    const onWritten = (): void => {
+    const onWritten: typeof sending.onWritten = (...batch) => {
+      sending.onWritten(...batch)
       status.measure()
       progress.update(status.text)
       if (warnings.length > 0 || pacer.delayMs <= TOLERANCE * pacer.elapsedMs) return
@@ -74,8 +75,7 @@ export async function writeInput(
         source: timed?.(pacer),
         dueCount: checked.isUnpaced ? UNPACED_RECORDS_PER_PARTITION * target.partitions : 0,
         nowMs: () => call.recordTimeMs(),
-        identify: (...batch) => producer.identify(...batch),
-        guard,
+        ...sending,
         onWritten,
       })
     const eventOf = (error: Error) =>
@@ -107,11 +107,11 @@ function interruptibleWait(call: WriteCall): (ms: number) => Promise<void> {
 
 /** Adds the number of written records to an error, and throws it unless it is the normal end. */
 function reportEnd(error: Error, written: WriteProgress, count: number): void {
-  const unknown = written.unconfirmed(error)?.rows.length
+  const unknown = written.unconfirmedCount
   const isEndless = !Number.isFinite(count)
-  if (error instanceof InterruptedError && isEndless && unknown === undefined) return
+  if (error instanceof InterruptedError && isEndless && unknown === 0) return
   const amount = isEndless ? written.written : `${written.written} of ${count}`
-  const doubt = unknown === undefined ? '' : `, and possibly ${unknown} more`
+  const doubt = unknown === 0 ? '' : `, and possibly up to ${unknown} more`
   addToMessage(error, ` (${amount} records were written${doubt})`)
   throw error
 }

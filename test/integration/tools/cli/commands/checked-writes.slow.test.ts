@@ -180,7 +180,7 @@ for (const command of ['import', 'resend']) {
     for (let attempt = 0; attempt < 2; attempt++) {
       await broker.faults.error('Produce', 'POLICY_VIOLATION', {
         topic: 'orders',
-        onCall: 3,
+        onCall: 2,
         times: 1,
       }).ready
       const message = await write('orders', ...resume)
@@ -212,22 +212,19 @@ for (const command of ['import', 'resend']) {
   })
 }
 
-t.test('a batch with an unknown outcome has a token for each case', async (t) => {
+t.test('a batch with an unknown outcome has one token', async (t) => {
   await using broker = await startBroker({ seed: { topics: { orders: { partitions: 3 } } } })
   const args = ['orders', fileOf(t, '{"n":0}\n{"n":1}\n{"n":2}')]
   await broker.faults.error('Produce', 'UNKNOWN_SERVER_ERROR', { partition: 1, times: 1 }).ready
   const message = await run(broker, 'import', ...args)
-  t.match(message, /end of orders-1 first: the batch that ends with line 2 may also/)
+  t.match(message, /The records for orders-1 at line 2 may also have been written/)
   t.notMatch(message, /\n(?!To )/, 'the terminal would escape another line break after a token')
-  const [ifLost, ifWritten] = tokensIn(message)
-  t.match(
-    await run(broker, 'import', ...args, '--resume', ifLost!, '--dry-run'),
-    /would import 2 to/,
-  )
-  await run(broker, 'import', ...args, '--resume', ifWritten!)
+  const resume = ['--resume', ...tokensIn(message)]
+  t.match(await run(broker, 'import', ...args, ...resume, '--dry-run'), /would import 1 to/)
+  await run(broker, 'import', ...args, ...resume)
   t.strictSame(
-    (await contentsOf(broker, 'orders')).map(({ partition }) => partition),
-    [0, 2],
+    (await contentsOf(broker, 'orders')).map(({ partition }) => partition).sort(),
+    [0, 1, 2],
   )
 })
 

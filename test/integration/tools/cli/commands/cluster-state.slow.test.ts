@@ -7,7 +7,11 @@ import { runTool } from '../../../../../src/tools/cli/kafka-tools/run.ts'
 import { runCommand } from '../../../../../src/tools/cli/run.ts'
 import { topicDetail } from '../../../../../src/tools/console/topics/topic-views.ts'
 import { assertMatch } from '../../../../support/assert-match.ts'
-import { startKafka, startKafkaCluster } from '../../../../support/client/kafka-fixture.ts'
+import {
+  produceTo,
+  startKafka,
+  startKafkaCluster,
+} from '../../../../support/client/kafka-fixture.ts'
 import { until } from '../../../../support/until.ts'
 
 const records = [0, 1, 2].flatMap((partition) =>
@@ -64,7 +68,7 @@ t.test('group offsets include assigned partitions without a commit', async (t) =
 t.test('a stopped broker is down, and its partitions are unavailable', async (t) => {
   const { cluster, kafka } = await startKafkaCluster(t, { controlPort: 0 })
   await kafka.createTopic({ name: 't', partitions: 3, replicationFactor: 1 })
-  await kafka.produce('t', records)
+  await produceTo(kafka, 't', records)
   await kafka.commitOffsets('g', { t: 2 })
   const views = cluster.topic('t').partitions()
   const lost = views.findIndex(({ leader }) => leader === 2)

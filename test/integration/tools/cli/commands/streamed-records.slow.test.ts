@@ -151,12 +151,16 @@ t.test('produce resumes within a window, and compares only the written lines', a
       ['produce', topic, '-K', ':', ...flags],
       piped(input.join('\n'), flags.length > 0 ? 50 : undefined),
     )
-  const failSecondBatch = () =>
-    broker.faults.error('Produce', 'POLICY_VIOLATION', { topic, onCall: 2, times: 1 }).ready
-  await failSecondBatch()
-  const first = tokenOf(await produce(lines))
-  await failSecondBatch()
-  const token = tokenOf(await produce(lines, '--resume', first))
+  const produceWithout = async (partitions: number[], ...flags: string[]) => {
+    const faults = partitions.map((partition) =>
+      broker.faults.error('Produce', 'POLICY_VIOLATION', { topic, partition }),
+    )
+    await Promise.all(faults.map(({ ready }) => ready))
+    const token = tokenOf(await produce(lines, ...flags))
+    await Promise.all(faults.map((fault) => fault.stop()))
+    return token
+  }
+  const token = await produceWithout([3], '--resume', await produceWithout([1, 3]))
   const edited = (partition: number) => {
     const index = lines.findIndex((_, i) => partitionForKey(Buffer.from(`k${i}`), 4) === partition)
     return lines.with(index, `k${index}:edited`)
@@ -257,12 +261,12 @@ t.test(
   },
 )
 
-t.test('generate sends one batch to each partition, unless it has many records', async (t) => {
+t.test('generate sends one request, unless it has many records', async (t) => {
   const topic = await newTopic(150)
   const after = broker.journal.entries().at(-1)!.number
   await samsa(['generate', topic, '--template', '{"id":"{{string.uuid}}"}', '--num', '3000'])
   t.equal(await broker.topic(topic).count(), 3000)
-  t.equal(broker.journal.entries({ api: 'Produce', after }).length, 150)
+  t.equal(broker.journal.entries({ api: 'Produce', after }).length, 1)
 })
 
 t.test('the partitions of a large input advance together', async (t) => {
@@ -273,8 +277,9 @@ t.test('the partitions of a large input advance together', async (t) => {
     await samsa([args[0]!, topic, ...args.slice(1)], input)
     const order = broker.journal
       .entries({ api: 'Produce', after })
-      .map(({ request }) => (request as ProduceRequest).topicData[0]!.partitionData[0]!.index)
-    t.equal(order.join(''), '012'.repeat(10), args[0]!)
+      .map(({ request }) => (request as ProduceRequest).topicData[0]!.partitionData)
+      .map((batches) => batches.map(({ index }) => index).join(''))
+    t.strictSame(order, Array(10).fill('012'), args[0]!)
   }
 })
 

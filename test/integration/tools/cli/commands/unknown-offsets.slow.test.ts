@@ -13,7 +13,12 @@ import {
 } from '../../../../../src/tools/diagnostics/diagnosis/evidence/group-detail.ts'
 import { EmbeddedBroker } from '../../../../../src/tools/embedded/embedded-broker.ts'
 import { assertMatch } from '../../../../support/assert-match.ts'
-import { kafkaAt, startKafka, startKafkaCluster } from '../../../../support/client/kafka-fixture.ts'
+import {
+  kafkaAt,
+  produceTo,
+  startKafka,
+  startKafkaCluster,
+} from '../../../../support/client/kafka-fixture.ts'
 import { freePort } from '../../../../support/ports.ts'
 import { until } from '../../../../support/until.ts'
 
@@ -50,7 +55,7 @@ t.test("a share coordinator's unknown lag is not 0", async (t) => {
 t.test('the start offset of a share partition without a leader is not 0', async (t) => {
   const { cluster, kafka } = await startKafkaCluster(t, { controlPort: 0 })
   await kafka.createTopic({ name: 't', partitions: 3, replicationFactor: 1 })
-  await kafka.produce('t', recordsIn(0, 1, 2))
+  await produceTo(kafka, 't', recordsIn(0, 1, 2))
   await cluster.seed({ shareGroups })
   const coordinators = ['__consumer_offsets', '__share_group_state'].map(
     (name) => cluster.leaderOf(name)!.nodeId,
@@ -98,7 +103,7 @@ t.test("a separately started node marks its followers' offsets", async (t) => {
   await start(2, 'broker', listener)
   const kafka = await kafkaAt(t, node.bootstrapServers)
   await kafka.createTopic({ name: 't', partitions: 2, replicationFactor: 2 })
-  await kafka.produce('t', recordsIn(0, 1))
+  await produceTo(kafka, 't', recordsIn(0, 1))
   await until(() =>
     node
       .topic('t')

@@ -12,7 +12,7 @@ import {
   type StoredRecord,
 } from '../../../../../src/tools/record-io/display/message-row.ts'
 import { recordFilter } from '../../../../../src/tools/record-io/display/record-filter.ts'
-import { startKafka } from '../../../../support/client/kafka-fixture.ts'
+import { produceTo, startKafka } from '../../../../support/client/kafka-fixture.ts'
 
 const NEWEST = { at: { edge: 'newest' }, direction: 'before' } as const
 const OLDEST = { at: { edge: 'oldest' }, direction: 'after' } as const
@@ -136,9 +136,9 @@ t.test('skips compaction gaps in both directions', async (t) => {
     seed: { topics: { states: { configs } } },
     config: { 'log.cleaner.backoff.ms': '100' },
   })
-  await kafka.produce('states', records)
+  await produceTo(kafka, 'states', records)
   await new Promise((resolve) => setTimeout(resolve, 10))
-  await kafka.produce('states', [{ key: 'last', value: 'last', partition: 0 }])
+  await produceTo(kafka, 'states', [{ key: 'last', value: 'last', partition: 0 }])
   const read = reader(kafka.brokers, 'states', [0])
   const expected = [...Array.from({ length: 20 }, (_, i) => `${i}`), '3999', 'last']
   let values: string[] = []
@@ -154,7 +154,7 @@ t.test('truncates large values and reads them individually when paging backwards
   const configs = { 'max.message.bytes': 20_000_000 }
   const { kafka } = await startKafka(t, { seed: { topics: { files: { configs } } } })
   for (const letter of 'abc') {
-    await kafka.produce('files', [{ value: letter.repeat(8_000_000), partition: 0 }])
+    await produceTo(kafka, 'files', [{ value: letter.repeat(8_000_000), partition: 0 }])
   }
   const read = reader(kafka.brokers, 'files', [0])
   for (const query of [OLDEST, NEWEST]) {

@@ -7,10 +7,13 @@ import { displayBytes } from '../../../../../src/tools/record-io/display/display
 import { exportedLine } from '../../../../../src/tools/record-io/display/export-lines.ts'
 import { parseJsonLines } from '../../../../../src/tools/record-io/json/json-lines.ts'
 import { PackedRecords } from '../../../../../src/tools/record-io/write/packed-records.ts'
-import { produceRecords } from '../../../../../src/tools/record-io/write/produce-records.ts'
-import { TopicWriter } from '../../../../../src/tools/record-io/write/topic-writer.ts'
+import {
+  produceRecords,
+  writeAll,
+} from '../../../../../src/tools/record-io/write/produce-records.ts'
 import { assertMatch } from '../../../../support/assert-match.ts'
 import {
+  produceTo,
   readTopic,
   startKafka,
   startKafkaCluster,
@@ -22,7 +25,7 @@ t.test('describes and alters topics', async (t) => {
   const admin = new Admin(() => brokers)
   const configs = new Map([['retention.ms', '1000000']])
   await admin.createTopics([{ name: 'orders', partitions: 2, replicationFactor: 2, configs }])
-  await kafka.produce('orders', [{ value: 'a' }, { value: 'b' }, { value: 'c' }])
+  await produceTo(kafka, 'orders', [{ value: 'a' }, { value: 'b' }, { value: 'c' }])
   const { total, topics } = await topicsOverview(brokers, 'ORD')
   t.equal(total, 1)
   assertMatch(t, topics, [
@@ -85,8 +88,10 @@ t.test('export and import preserve records byte for byte', async (t) => {
   assertMatch(t, JSON.parse(exported[0]!), { key: 'a\nb', value: { id: 1, of: ['x'] } })
   const parse = (lines: string, firstLine = 1) =>
     parseJsonLines({ lines, firstLine }, () => 'to').map(({ record }) => record)
-  const writer = new TopicWriter(brokers, { name: 'to', partitions: 1 }, () => 0)
-  const produced = await writer.writeAll(PackedRecords.of(parse(exported.join('\r\n'))))
+  const packed = PackedRecords.of(parse(exported.join('\r\n')))
+  const produced = await writeAll(brokers, { name: 'to', partitions: 1 }, packed, {
+    nowMs: () => 0,
+  })
   t.strictSame(produced, [{ partition: 0, offset: 0, count: 6 }])
   t.strictSame(await lines('to'), exported)
 

@@ -1,0 +1,244 @@
+// @timeout 1800
+
+// The requests that a write has in flight, and its resume after lost responses.
+import { t } from '#tap'
+import { ConfigResourceType } from '../../../src/metadata/config/resource.ts'
+import { CLOSE_CONNECTION } from '../../../src/network/handler.ts'
+import type { ProduceResponse } from '../../../src/protocol/schema/produce.ts'
+import { CommandCluster } from './cluster.ts'
+import { COMMAND_MACHINE, type CommandProcess, samsa } from './command-process.ts'
+import { refuse, setQuota } from './disturbances.ts'
+import { ModelTopic } from './model-topic.ts'
+import { batchesIn } from './partial-writes.ts'
+import { adviceOf } from './writes.ts'
+
+const DAY_MS = 86_400_000
+const values = (count: number, bytes = 0): string[] =>
+  Array.from({ length: count }, (_, i) => `v${i}`.padEnd(bytes, '.'))
+const textOf = (lines: readonly string[]): string => `${lines.join('\n')}\n`
+const rowsOf = (lines: readonly string[], timestamp?: number): string =>
+  textOf(lines.map((value) => JSON.stringify({ value, timestamp })))
+
+async function createTopic(cluster: CommandCluster, partitions: number, name = 't') {
+  const configs = { 'segment.ms': `${DAY_MS}` }
+  const shape = { partitions, replicas: 1, valueBytes: 10, hasKeys: false, configs }
+  const topic = new ModelTopic(cluster, name, shape)
+  await topic.create()
+  return topic
+}
+
+const stored = async (topic: ModelTopic): Promise<string[]> =>
+  (await topic.log()).map(({ value }) => value)
+
+/** Runs a command that writes some values to `t`. */
+type Write = (...flags: string[]) => Promise<CommandProcess>
+
+const WRITERS: Record<string, (cluster: CommandCluster, lines: string[]) => Promise<Write>> = {
+  produce:
+    async (cluster, lines) =>
+    (...flags) =>
+      samsa(cluster, ['produce', 't', ...flags], textOf(lines)),
+  import:
+    async (cluster, lines) =>
+    (...flags) =>
+      samsa(cluster, ['import', 't', '-', '--rows=records', ...flags], rowsOf(lines)),
+  resend: async (cluster, lines) => {
+    await createTopic(cluster, 1, 's')
+    await samsa(cluster, ['produce', 's'], textOf(lines))
+    return (...flags) => samsa(cluster, ['resend', 's', '--to=t', ...flags])
+  },
+}
+
+/** Answers the first Produce requests, and then only appends some more. */
+function loseResponses(cluster: CommandCluster, answered: number, applied: number): void {
+  let count = 0
+  cluster.hooks.add((api, _, proceed) => {
+    if (api !== 'Produce' || ++count <= answered) return undefined
+    const isApplied = count <= answered + applied
+    return Promise.resolve(isApplied && proceed())
+      .then(() => cluster.sleep(50))
+      .then(() => CLOSE_CONNECTION)
+  })
+}
+
+/** Delays Produce responses in the network, and returns the highest number of requests in flight. */
+function watchOverlap(cluster: CommandCluster): () => number {
+  const times: number[] = []
+  cluster.world.network.latencyMs = (...ends) => (ends.includes(COMMAND_MACHINE) ? 500 : 1)
+  cluster.hooks.add((api) => void (api === 'Produce' && times.push(cluster.world.passedMs)))
+  const overlapAt = (ms: number) => times.filter((each) => each >= ms && each < ms + 900).length
+  return () => Math.max(...times.map(overlapAt))
+}
+
+for (const [name, prepare] of Object.entries(WRITERS)) {
+  t.test(`${name} has one request per leader, and five rounds in flight`, (t) =>
+    CommandCluster.run(1, async (cluster) => {
+      const write = await prepare(cluster, values(9000))
+      const topic = await createTopic(cluster, 60)
+      const sizes: number[] = []
+      cluster.hooks.add(
+        (api, each) => void (api === 'Produce' && sizes.push(batchesIn(each).length)),
+      )
+      await write()
+      t.strictSame(sizes, [20, 20, 20])
+      topic.shape.partitions = 1
+      await topic.recreate()
+      const overlap = watchOverlap(cluster)
+      await write()
+      t.equal(overlap(), 5)
+      t.strictSame(await stored(topic), values(9000))
+    }),
+  )
+
+  t.test(`${name} sends no batch behind a first one that is rejected`, (t) =>
+    CommandCluster.run(1, async (cluster) => {
+      const write = await prepare(cluster, values(3000))
+      const topic = await createTopic(cluster, 1)
+      let count = 0
+      cluster.hooks.add((api, exchange) =>
+        api === 'Produce' && ++count === 1 ? refuse(exchange, 'POLICY_VIOLATION') : undefined,
+      )
+      t.match(await write(), { exitCode: 1, stderr: /POLICY_VIOLATION/ })
+      t.strictSame([count, await stored(topic)], [1, []])
+    }),
+  )
+
+  t.test(`${name} asks the leader about lost responses`, (t) =>
+    CommandCluster.run(1, async (cluster) => {
+      const write = await prepare(cluster, values(8000))
+      const topic = await createTopic(cluster, 1)
+      for (const [answered, applied] of [
+        [0, 0],
+        [0, 1],
+        [1, 0],
+        [1, 3],
+        [2, 99],
+      ] as const) {
+        await topic.recreate()
+        loseResponses(cluster, answered, applied)
+        const failed = await write()
+        t.match(failed.stderr, /The records for t-0 from .* may also have been written/)
+        cluster.hooks.clear()
+        t.match(await write(`--resume=${adviceOf(failed)}`), { exitCode: 0 })
+        t.strictSame(await stored(topic), values(8000), `${answered} answered, ${applied} applied`)
+      }
+    }),
+  )
+
+  t.test(`${name} repeats rows only on request if the leader cannot tell`, (t) =>
+    CommandCluster.run(1, async (cluster) => {
+      const write = await prepare(cluster, values(2500))
+      const topic = await createTopic(cluster, 1)
+      const expiration = new Map([['producer.id.expiration.ms', '60000']])
+      await cluster.admin.changeConfigs(ConfigResourceType.BROKER, '', expiration, [])
+      for (const answered of [0, 1]) {
+        await topic.recreate()
+        loseResponses(cluster, answered, 1)
+        const failed = await write()
+        cluster.hooks.clear()
+        const before = await stored(topic)
+        await cluster.sleep(11 * 60_000)
+        const refused = await write(`--resume=${adviceOf(failed)}`)
+        t.match(refused, { exitCode: 1, stderr: /cannot find out .* t-0 from .*expiration\.ms/ })
+        t.strictSame(await stored(topic), before)
+        t.match(await write(`--resume=${adviceOf(refused)}`), { exitCode: 0 })
+        const acknowledged = answered * (name === 'produce' ? 900 : 1000)
+        t.strictSame(await stored(topic), [...before, ...values(2500).slice(acknowledged)])
+      }
+    }),
+  )
+}
+
+t.test('a resume asks nothing if every response has arrived', (t) =>
+  CommandCluster.run(1, async (cluster) => {
+    const write = await WRITERS.produce!(cluster, values(8000))
+    const topic = await createTopic(cluster, 1)
+    const apis: string[] = []
+    let count = 0
+    cluster.hooks.add((api, exchange) => {
+      apis.push(api)
+      return api === 'Produce' && ++count === 3 ? refuse(exchange, 'POLICY_VIOLATION') : undefined
+    })
+    const token = adviceOf(await write())!
+    t.match(token, /^1800\+[\w-]{6}:[0-9a-f]+$/)
+    await write(`--resume=${token}`)
+    t.strictSame(await stored(topic), values(8000))
+    t.notOk(apis.includes('DescribeProducers'))
+  }),
+)
+
+t.test("a resume without the Read permission, or with a follower's answer, does not guess", (t) =>
+  CommandCluster.run(1, async (cluster) => {
+    const write = await WRITERS.import!(cluster, values(2500))
+    const topic = await createTopic(cluster, 1)
+    loseResponses(cluster, 1, 1)
+    const resume = `--resume=${adviceOf(await write())}`
+    for (const [failing, error, message] of [
+      ['DescribeProducers', 'TOPIC_AUTHORIZATION_FAILED', /cannot find out .* Read permission/],
+      ['ListOffsets', 'NOT_LEADER_OR_FOLLOWER', /NOT_LEADER_OR_FOLLOWER/],
+    ] as const) {
+      cluster.hooks.clear()
+      cluster.hooks.add((api, exchange) => (api === failing ? refuse(exchange, error) : undefined))
+      t.match(await write(resume), { exitCode: 1, stderr: message })
+    }
+    t.strictSame(await stored(topic), values(2000))
+  }),
+)
+
+t.test('old records have one batch in flight, because their producer can expire', (t) =>
+  CommandCluster.run(1, async (cluster) => {
+    await createTopic(cluster, 1)
+    const overlap = watchOverlap(cluster)
+    const rows = rowsOf(values(4000), Math.floor(cluster.world.clock.now()) - 2 * DAY_MS)
+    t.match(await samsa(cluster, ['import', 't', '-', '--rows=records'], rows), {
+      exitCode: 0,
+      stdout: /imported 4000/,
+    })
+    t.equal(overlap(), 1)
+  }),
+)
+
+t.test('a batch behind a rejected one is reported, and gives no token', (t) =>
+  CommandCluster.run(1, async (cluster) => {
+    await createTopic(cluster, 1)
+    let count = 0
+    cluster.hooks.add((api, exchange) => {
+      if (api !== 'Produce' || ++count === 1) return undefined
+      const response = refuse(exchange, 'NOT_ENOUGH_REPLICAS') as ProduceResponse
+      // A leader without the producer's state accepts any sequence number.
+      if (count === 3)
+        Object.assign(response.responses[0]!.partitionResponses[0]!, { errorCode: 0 })
+      return response
+    })
+    const { stderr } = await samsa(cluster, ['import', 't', '-'], rowsOf(values(3000)))
+    t.match(stderr, /accepted the batch that starts with line 2001, but lacks .* line 1001/)
+    t.notMatch(stderr, /--resume/)
+  }),
+)
+
+t.test('no request of a write times out under a quota', (t) =>
+  CommandCluster.run(1, async (cluster) => {
+    const topic = await createTopic(cluster, 1)
+    await setQuota(cluster, 20_000)
+    let count = 0
+    cluster.hooks.add((api) => void (api === 'Produce' && count++))
+    const lines = values(12, 200_000)
+    t.match(await samsa(cluster, ['produce', 't'], textOf(lines)), { exitCode: 0 })
+    t.strictSame([count, (await stored(topic)).length], [12, 12])
+  }),
+)
+
+t.test('a write adapts to a cluster that closes the connection for a large request', (t) =>
+  CommandCluster.run(1, async (cluster) => {
+    const topic = await createTopic(cluster, 60)
+    let refusals = 0
+    cluster.hooks.add((_, { frame }) => {
+      if (frame.length <= 1_000_000) return undefined
+      refusals++
+      return CLOSE_CONNECTION
+    })
+    const { exitCode } = await samsa(cluster, ['produce', 't'], textOf(values(240, 100_000)))
+    t.strictSame([exitCode, (await stored(topic)).length], [0, 240])
+    t.ok(refusals > 0 && refusals <= 12, `${refusals} refusals`)
+  }),
+)
