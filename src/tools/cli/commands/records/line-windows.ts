@@ -2,10 +2,10 @@ import type { Clock } from '../../../../env/time/clock.ts'
 import { FULL_BYTES, PackedRecords } from '../../../record-io/write/packed-records.ts'
 import type { LineBlock } from '../../terminal/input-lines.ts'
 
-/** A block of this size shows that the input arrives faster than it is read. */
-const BULK_BYTES = 16 * 1024
-/** The time in ms for which such a block waits for the next one. */
-const LINGER_MS = 50
+/** Several lines of this total size suggest that more are on their way. */
+const BULK_BYTES = 4000
+/** Maximum time in ms for which the next window waits for such lines, to fill its batches. */
+const LINGER_MS = 100
 
 /** Consecutive lines whose records are written together. */
 export interface LineWindow {
@@ -50,8 +50,17 @@ export class LineWindows {
    */
   async next(): Promise<LineWindow | undefined> {
     void this.#read()
-    let isIdle = false
-    while (this.#isConverting || this.#expectsMore(isIdle)) isIdle = await this.#waitForChange()
+    let isDue = false
+    const timer = this.clock.after(LINGER_MS, () => {
+      isDue = true
+      this.#onChange()
+    })
+    while (!this.#isReady(isDue)) {
+      await new Promise<void>((resolve) => {
+        this.#onChange = resolve
+      })
+    }
+    timer.cancel()
     if (this.#blocks.length === 0) {
       if (this.#failure !== undefined) throw this.#failure.error
       return undefined
@@ -66,24 +75,17 @@ export class LineWindows {
     return window
   }
 
-  /** @param isIdle whether nothing has arrived for {@link LINGER_MS} */
-  #expectsMore(isIdle: boolean): boolean {
-    if (this.#isEnded || this.#isFull) return false
+  /** @param isDue whether the time for filling the window has passed */
+  #isReady(isDue: boolean): boolean {
+    if (this.#isConverting) return false
+    if (this.#isEnded || this.#isFull) return true
     const last = this.#blocks.at(-1)
-    return last === undefined || (last.bytes.length >= BULK_BYTES && !isIdle)
+    if (last === undefined) return false
+    return isDue || last.count === 1 || last.bytes.length < BULK_BYTES
   }
 
   get #isFull(): boolean {
     return this.#records.isFull || this.#bytes >= FULL_BYTES
-  }
-
-  /** @returns whether lines have waited for {@link LINGER_MS} without a change */
-  async #waitForChange(): Promise<boolean> {
-    const { promise, resolve } = Promise.withResolvers<boolean>()
-    this.#onChange = () => resolve(false)
-    const timer =
-      this.#blocks.length > 0 ? this.clock.after(LINGER_MS, () => resolve(true)) : undefined
-    return promise.finally(() => timer?.cancel())
   }
 
   /** Ends the reading. A read that is still waiting remains the caller's concern. */
