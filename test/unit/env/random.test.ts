@@ -13,6 +13,13 @@ t.test('random buffers are distinct and independent', async (t) => {
   t.equal(systemRandom.bytes(0).length, 0)
 })
 
+t.test('a buffer reveals no other random bytes, and has no erased ones', async (t) => {
+  // This length does not divide the size of the pool.
+  const all = Array.from({ length: 1000 }, () => systemRandom.bytes(100))
+  t.ok(all.every(({ buffer }) => buffer.byteLength === 100))
+  t.notOk(Buffer.concat(all).includes(Buffer.alloc(8)))
+})
+
 t.test('integers are uniform below the bound', async (t) => {
   const draw = (bound: number) => Array.from({ length: 1000 }, () => systemRandom.int(bound))
   t.strictSame([...new Set(draw(7))].sort(), [0, 1, 2, 3, 4, 5, 6])
