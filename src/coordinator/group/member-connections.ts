@@ -126,10 +126,12 @@ export class MemberConnections {
     if (member.hasWarned) this.incidents.add(group, 'disconnected-member', text)
     else this.incidents.add(group, 'session-expired', text, memberId)
     const peer = [...member.peers].findLast(({ hasEnded }) => !hasEnded)
-    if (peer === undefined) return
-    this.expired.add({ groupId, memberId, timeoutMs, peer })
-    // A member of the newer protocols rejoins with the same id.
-    state.members.delete(memberId)
+    if (peer !== undefined) this.expired.add({ groupId, memberId, timeoutMs, peer })
+  }
+
+  /** Releases the connections of a member that is no longer in its group. */
+  release(groupId: string, memberId: string): void {
+    this.#find(groupId)?.state.members.delete(memberId)
   }
 
   /**
@@ -224,7 +226,6 @@ export class MemberConnections {
     const sinceJoinMs = this.#nowMs - state.lastJoinMs
     let mayReconnect = false
     for (const memberId of state.members.keys()) {
-      if (!hasMember(group, memberId)) state.members.delete(memberId)
       const elapsedMs = this.disconnectedForMs(groupId, memberId)
       if (elapsedMs === undefined || memberId === exceptMemberId) continue
       // No join waits for a member that disconnected after the rebalance.

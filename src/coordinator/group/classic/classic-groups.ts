@@ -89,6 +89,7 @@ export class ClassicGroups {
     if (groups.get(groupId) !== group) return EMPTY_OUTCOME
     if (group.pendingJoins.has(memberId)) {
       group.remove(memberId)
+      this.services.connections.release(groupId, memberId)
       return { records: this.rebalance.completeJoinIfAllJoined(group), response: undefined }
     }
     const member = group.member(memberId)

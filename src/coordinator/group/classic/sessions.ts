@@ -37,8 +37,10 @@ export class MemberSessions {
     this.#set(group, memberId, this.services.clocks.pacing, NEW_MEMBER_JOIN_TIMEOUT_MS)
   }
 
+  /** Ends the session of a removed member, and releases its connections. */
   cancel(group: ClassicGroup, memberId: string): void {
     this.services.context.timers.cancel(sessionTimer(group, memberId))
+    this.services.connections.release(group.groupId, memberId)
   }
 
   #set(

@@ -80,6 +80,12 @@ export class MemberTimers {
     this.services.context.timers.cancel(this.#idOf(timer))
   }
 
+  /** Ends the session of a removed member, and releases its connections. */
+  cancelSession(groupId: string, memberId: string): void {
+    this.cancel({ name: 'session', groupId, memberId })
+    this.services.connections.release(groupId, memberId)
+  }
+
   #expiry(timeout: MemberTimeout): Operation<void> {
     const expire = (): Outcome<void> =>
       timeout.isDue?.() === false ? EMPTY_OUTCOME : this.#fence(timeout, expire)
@@ -197,6 +203,7 @@ export class MemberTimeouts<Member extends RevokingMember> {
 
   /** Cancels the timers of a removed member. */
   cancelAll(groupId: string, memberId: string): void {
-    for (const name of ['session', 'rebalance']) this.timers.cancel({ name, groupId, memberId })
+    this.timers.cancelSession(groupId, memberId)
+    this.timers.cancel({ name: 'rebalance', groupId, memberId })
   }
 }

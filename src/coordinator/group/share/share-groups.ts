@@ -78,7 +78,7 @@ export class ShareGroups {
 
   /** Cancels the session of a removed member. */
   cancelSession(groupId: string, memberId: string): void {
-    this.#timers.cancel({ name: 'session', groupId, memberId })
+    this.#timers.cancelSession(groupId, memberId)
   }
 
   #restartSession(groupId: string, memberId: string): void {

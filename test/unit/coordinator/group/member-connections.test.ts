@@ -1,6 +1,9 @@
+import { setFlagsFromString } from 'node:v8'
+import { runInNewContext } from 'node:vm'
 import { t } from '#tap'
 import { ErrorCode } from '../../../../src/protocol/errors.ts'
 import { settle } from '../tracked-request.ts'
+import { TestConsumerGroups } from './consumer/consumer-fixture.ts'
 import { type Member, memberOf, TestGroups } from './group-fixture.ts'
 
 const TIMEOUT_MS = 200
@@ -138,4 +141,57 @@ t.test('after a restart, a member that does not return is named, but not removed
   t.equal((await joinAndPass(restarted, 7000)).response, undefined)
   t.equal(restarted.warnings.length, 1)
   t.match(restarted.warnings[0], new RegExp(`waits up to .* ${first.memberId} .* sent no request`))
+})
+
+/** Uses a new connection for one step. @returns a test of whether the coordinator still references it */
+async function connectFor(groups: TestGroups, step: () => Promise<unknown>) {
+  const close = connect(groups)
+  const reference = new WeakRef(groups.peer!)
+  await step()
+  await settle()
+  close()
+  groups.peer = undefined
+  setFlagsFromString('--expose-gc')
+  const collect = runInNewContext('gc') as () => void
+  return async (): Promise<boolean> => {
+    // A dereferenced WeakRef target stays alive until the end of the current job.
+    await new Promise((resolve) => setImmediate(resolve))
+    collect()
+    return reference.deref() !== undefined
+  }
+}
+
+async function expireSessions({ logical }: TestGroups): Promise<void> {
+  logical.advance(5 * 60_000)
+  await settle()
+}
+
+t.test('a classic group releases the connections of departed members', async (t) => {
+  const groups = new TestGroups({ groupInitialRebalanceDelayMs: 0 })
+  const stable = () => groups.stable('instance')
+  const departures = {
+    leave: [stable, () => groups.leave({ memberId: '', groupInstanceId: 'instance' })],
+    expiry: [stable, () => expireSessions(groups)],
+    'expiry before the second join': [async () => groups.join(), () => expireSessions(groups)],
+    replacement: [stable, () => groups.joinTwice({ groupInstanceId: 'instance' })],
+  } as const
+  for (const [name, [join, depart]] of Object.entries(departures)) {
+    const isRetained = await connectFor(groups, join)
+    t.ok(await isRetained(), `before the ${name}`)
+    await depart()
+    t.notOk(await isRetained(), `after the ${name}`)
+  }
+})
+
+t.test('a consumer group releases the connections of departed members', async (t) => {
+  const consumers = new TestConsumerGroups()
+  const { groups } = consumers
+  await settle()
+  const member = consumers.member('a')
+  for (const depart of [() => member.leave(), () => expireSessions(groups)]) {
+    const isRetained = await connectFor(groups, () => member.join())
+    t.ok(await isRetained())
+    await depart()
+    t.notOk(await isRetained())
+  }
 })
