@@ -88,7 +88,9 @@ export const groups: Benchmark = async (options) => {
     for (const [index, start] of starters.entries()) {
       running.push(await start(join(directory, String(index)), PROPERTIES))
     }
-    await runRounds(running, { ...options, untilWarm: true }, async (broker, round) => {
+    // A round has little work for each protocol, so samsa too speeds up for more than a minute.
+    const warmUp = { untilWarm: true, hasEqualWarmUp: true }
+    await runRounds(running, { ...options, ...warmUp }, async (broker, round) => {
       const figures: Record<string, number> = {}
       for (const part of chosen) {
         try {

@@ -10,17 +10,19 @@ const NODE_WARM_UP_MS = 15_000
 interface WarmUpOptions {
   /** Repeats the warm-up, as rounds -1, -2 and so on, until the warm-up time has passed. */
   readonly untilWarm?: boolean
+  /** Gives every contender the warm-up time of Apache Kafka. */
+  readonly hasEqualWarmUp?: boolean
 }
 
 /** Runs round 0, which is not reported, for each contender. Smoke tests skip it. */
 export async function warmUp<Each extends { readonly name: string }>(
   contenders: readonly Each[],
-  { amount, untilWarm }: Pick<BenchmarkOptions, 'amount'> & WarmUpOptions,
+  { amount, untilWarm, hasEqualWarmUp }: Pick<BenchmarkOptions, 'amount'> & WarmUpOptions,
   work: (contender: Each, round: number) => Promise<unknown>,
 ): Promise<void> {
   for (const contender of contenders.slice(0, amount(contenders.length, 0))) {
-    const warmAt =
-      Date.now() + (contender.name === APACHE_KAFKA ? JAVA_WARM_UP_MS : NODE_WARM_UP_MS)
+    const isLong = hasEqualWarmUp || contender.name === APACHE_KAFKA
+    const warmAt = Date.now() + (isLong ? JAVA_WARM_UP_MS : NODE_WARM_UP_MS)
     let round = 0
     do await work(contender, round--)
     while (untilWarm && Date.now() < warmAt)
