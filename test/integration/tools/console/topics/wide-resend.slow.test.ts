@@ -1,10 +1,10 @@
 // The console's resend of a topic with many partitions.
 import { t } from '#tap'
-import { silentLogger } from '../../../../src/env/logger.ts'
-import { queryOf } from '../../../../src/tools/console/topics/page-query.ts'
-import { selectForResend } from '../../../../src/tools/console/topics/resend.ts'
-import { assertMatch } from '../../../support/assert-match.ts'
-import { startKafka } from '../../../support/client/kafka-fixture.ts'
+import { silentLogger } from '../../../../../src/env/logger.ts'
+import { queryOf } from '../../../../../src/tools/console/topics/page-query.ts'
+import { selectForResend } from '../../../../../src/tools/console/topics/resend.ts'
+import { assertMatch } from '../../../../support/assert-match.ts'
+import { startKafka } from '../../../../support/client/kafka-fixture.ts'
 
 const PARTITIONS = 300
 /** More than a page reads of each partition. */
