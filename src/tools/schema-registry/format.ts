@@ -1,4 +1,4 @@
-import type { Json } from '../../util/json.ts'
+import type { JsonOutput } from './decoding/json-output.ts'
 
 /** A submitted schema with its resolved references. */
 export interface SchemaSource {
@@ -43,13 +43,18 @@ export interface Finding {
 export const agesOf = (isReaderNew: boolean) =>
   isReaderNew ? { reader: 'new', writer: 'old' } : { reader: 'old', writer: 'new' }
 
-/**
- * Decodes the payload in a range of a buffer.
- *
- * @returns undefined if only the general decoder can judge it
- * @throws Error if it is malformed
- */
-export type RangeDecoder = (bytes: Buffer, start: number, end: number) => Json | undefined
+/** Decodes payloads in place, or the part of them that a list of field names selects. */
+export interface RangeDecoder {
+  /** The number of names that it follows. The caller applies the others to the output. */
+  readonly depth: number
+  /**
+   * Replaces the output with the JSON, or with nothing if the payload lacks the part.
+   *
+   * @returns false if the payload needs the checks of `dataJob`
+   * @throws Error if it is malformed
+   */
+  decode(bytes: Buffer, start: number, end: number, output: JsonOutput): boolean
+}
 
 /**
  * The operations that the registry needs for Avro, JSON Schema and Protobuf. Inputs and outputs are

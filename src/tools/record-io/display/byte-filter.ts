@@ -124,7 +124,7 @@ function fieldCondition(
   const unequal = unequalPattern(condition)
   const undecided = unequal ? new RegExp(`${name}(?!${SPACE}${unequal})${SPACE}`, 'g') : member
   const label = fieldLabel(condition)
-  const isRejected = fieldProbe(condition)
+  const probe = fieldProbe(condition)
   const searchMember: Search = (text, from) => {
     // Until the filter has noted that the field exists and can be compared, a rejected value still counts.
     if (!mismatches.hasLookup(label)) return from
@@ -133,7 +133,7 @@ function fieldCondition(
     let at = searchPattern(undecided, text, from)
     while (at >= 0) {
       const value = scalarAt(text, at + 1)
-      if (value === undefined || !isRejected(value)) break
+      if (value === undefined || probe(value) !== false) break
       at = searchPattern(undecided, text, at + 1)
     }
     return at

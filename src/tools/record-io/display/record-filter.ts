@@ -76,7 +76,7 @@ type Test = (text: string) => boolean
 
 const MAX_SHOWN = 60
 /** Whether each comparison operator holds for an order. */
-const HOLDS: Partial<Record<Operator, (order: number) => boolean>> = {
+export const HOLDS: Partial<Record<Operator, (order: number) => boolean>> = {
   is: (order) => order === 0,
   'less than': (order) => order < 0,
   'at most': (order) => order <= 0,
@@ -176,7 +176,7 @@ export function allOf(filters: readonly RecordFilter[]): RecordFilter {
 function filterOf(condition: Condition, mismatches: TypeMismatches): RecordFilter {
   const { place, name = '', operator } = condition
   if (operator === 'is not') {
-    const isEqual = filterOf({ ...condition, operator: 'is' }, mismatches)
+    const isEqual = filterOf(positiveOf(condition), mismatches)
     return (record, decoded) => !isEqual(record, decoded)
   }
   if (operator === 'is null') return nullFilter(condition, mismatches)
@@ -185,6 +185,15 @@ function filterOf(condition: Condition, mismatches: TypeMismatches): RecordFilte
   const isValue = place === 'value' || (place === 'json' && name.trim() === '$')
   if (!isValue || !comparesWithNull(condition)) return filter
   return (record, decoded) => record.value === null || filter(record, decoded)
+}
+
+const positives = new WeakMap<Condition, Condition>()
+
+/** Returns the condition that `is not` negates. It is always the same object, because it identifies mismatches. */
+export function positiveOf(condition: Condition): Condition {
+  if (condition.operator !== 'is not') return condition
+  if (!positives.has(condition)) positives.set(condition, { ...condition, operator: 'is' })
+  return positives.get(condition)!
 }
 
 export const comparesWithNull = ({ operator, text, isQuoted }: Condition): boolean =>
@@ -339,17 +348,14 @@ function parsed(text: string, types: ValueTypes | undefined): Json | undefined {
 export const operandOf = ({ operator, text = '', isQuoted = false }: Condition): Operand =>
   new Operand(text, isQuoted, operator !== 'is')
 
-/** Returns a test of whether a value fails a condition on a field, without a type mismatch. */
-export function fieldProbe(condition: Condition): (value: Json) => boolean {
+/** Returns a test of a field's value that reports nothing. It returns undefined for a type mismatch. */
+export function fieldProbe(condition: Condition): (value: Json) => boolean | undefined {
   const holds = HOLDS[condition.operator]
-  if (holds === undefined) {
-    const test = fieldTest(condition, new TypeMismatches())
-    return (value) => !test(value)
-  }
+  if (holds === undefined) return fieldTest(condition, new TypeMismatches())
   const operand = operandOf(condition)
   return (value) => {
     const order = operand.compare(value)
-    return typeof order === 'number' && !holds(order)
+    return typeof order === 'number' ? holds(order) : undefined
   }
 }
 

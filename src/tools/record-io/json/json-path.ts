@@ -11,10 +11,11 @@ const STEP = /\.?([\p{L}\p{N}_$@-]+)|\[(\d+)\]|\[?\.?\*\]?|\[(?:'([^']*)'|"([^"]
  * Compiles a path such as `customer.address.city`, `items[0].sku`, `items[*].sku`, `items.*.sku` or
  * `['a name.with dots']`. A leading `$.` is optional, and so is the name of a union branch.
  *
+ * @param skipped the number of steps that have already led to the value
  * @throws TypeError if the path is invalid
  */
-export function jsonPath(text: string): (value: Json) => readonly Json[] {
-  const steps = stepsOf(text)
+export function jsonPath(text: string, skipped = 0): (value: Json) => readonly Json[] {
+  const steps = stepsOf(text).slice(skipped)
   return (value) => steps.reduce<readonly Json[]>(enter, [value]).map(withoutBranchName)
 }
 
@@ -31,6 +32,16 @@ export function splitPath(
 export function fieldNames(text: string): readonly string[] | undefined {
   const steps = stepsOf(text)
   return steps.every(isFieldName) ? steps : undefined
+}
+
+/** Returns the field names that a path starts with. */
+export function leadingNames(text: string): readonly string[] {
+  const names: string[] = []
+  for (const step of stepsOf(text)) {
+    if (!isFieldName(step)) break
+    names.push(step)
+  }
+  return names
 }
 
 /** Returns the last field name that a path requires, and whether the path ends there. */

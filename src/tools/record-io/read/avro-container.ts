@@ -3,12 +3,16 @@ import { crc32, inflateRawSync } from '../../../env/zlib.ts'
 import { CompressionType, decompress } from '../../../protocol/records/index.ts'
 import { TooLargeError } from '../../../protocol/records/record-error.ts'
 import { exceedsMaxOutput } from '../../../protocol/records/zlib-stream.ts'
-import type { Json } from '../../../util/json.ts'
+import { buildJson, type Json } from '../../../util/json.ts'
 import { SizeLimitError } from '../../../util/text.ts'
-import { type DecodedPrefix, decodePrefix, skipPrefix } from '../../schema-registry/avro/decode.ts'
+import { decoderOf } from '../../schema-registry/avro/decoder.ts'
 import { SchemaParser } from '../../schema-registry/avro/parse.ts'
 import { toPayload } from '../../schema-registry/avro/payload.ts'
+import type { Decoder } from '../../schema-registry/avro/scalar-decoders.ts'
 import type { Schema } from '../../schema-registry/avro/schema.ts'
+import { MAX_DEPTH, MAX_VALUES, ValueReader } from '../../schema-registry/avro/value-reader.ts'
+import { JsonOutput } from '../../schema-registry/decoding/json-output.ts'
+import { typedBuilder } from '../../schema-registry/decoding/typed-json.ts'
 import { DEFAULT_LIMITS, MIB, requireFileSize, requireRowValues } from './read-limits.ts'
 
 const MAGIC_BYTES = 4
@@ -19,6 +23,8 @@ const MAX_EMPTY_ROWS = 100_000
 /** The number of bytes, decoded values and characters of names after which a chunk ends. */
 const CHUNK_SIZE = 64 * 1024
 const MAX_PREVIEW_VALUES = 20_000
+/** Each level, and the innermost value, can be inside the name of a union branch. */
+const JSON_OPTIONS = { maxDepth: 2 * (MAX_DEPTH + 1) }
 
 const CODECS = new Map<string, (block: Buffer, maxBytes: number) => Buffer>([
   ['null', (block) => block],
@@ -29,8 +35,6 @@ const CODECS = new Map<string, (block: Buffer, maxBytes: number) => Buffer>([
 
 /** The rows whose JSON is needed. The others are only checked. */
 export type DecodedRows = 'all' | 'preview' | 'none'
-
-type Row = Omit<DecodedPrefix, 'json'> & { readonly json?: Json }
 
 export interface AvroValue {
   /** The 1-based position in the file. */
@@ -101,6 +105,9 @@ class RowReader {
   /** The 1-based position of the next row. */
   number = 1
   #emptyRows = 0
+  readonly #decoder: Decoder
+  readonly #input = new ValueReader(Buffer.alloc(0))
+  readonly #output = new JsonOutput(true)
   private readonly parsed: Schema
   private readonly schema: string
   private readonly maxValues: number
@@ -111,47 +118,67 @@ class RowReader {
     this.schema = schema
     this.maxValues = maxValues
     this.decoded = decoded
+    this.#decoder = decoderOf(parsed, 'row')
   }
 
   *read(block: Buffer, count: number): Generator<AvroValue[]> {
     this.#checkCount(count, block.length)
     const { parsed, schema } = this
     const values: AvroValue[] = []
-    let rest = block
+    let start = 0
     let size = 0
     for (let i = 0; i < count; i++) {
-      const { json, length, valueCount, namesLength } = this.#firstRow(rest)
+      const json = this.#readRow(block, start)
+      const { position: length, valueCount, namesLength } = this.#input
       values.push({
         number: this.number++,
         json,
-        bytes: toPayload(parsed, rest.subarray(0, length)),
+        bytes: toPayload(parsed, block.subarray(start, start + length)),
         schema,
       })
-      rest = rest.subarray(length)
+      start += length
       size += length + valueCount + namesLength
       if (size < CHUNK_SIZE) continue
       size = 0
       yield values.splice(0)
     }
-    if (rest.length > 0) throw new Error(`the block has ${rest.length} trailing bytes`)
+    if (start < block.length)
+      throw new Error(`the block has ${block.length - start} trailing bytes`)
     yield values
   }
 
-  #firstRow(bytes: Buffer): Row {
-    if (this.decoded === 'all') return this.#decode(bytes)
-    const skipped = skipPrefix(this.parsed, bytes, this.maxValues)
-    if (this.decoded === 'none') return skipped
+  /** Leaves the input at the end of the row. */
+  #readRow(block: Buffer, start: number): Json | undefined {
+    if (this.decoded === 'all') return this.#decodeRequired(block, start)
+    this.#skip(block, start)
+    if (this.decoded === 'none') return undefined
     try {
-      return decodePrefix(this.parsed, bytes, MAX_PREVIEW_VALUES)
+      return this.#decode(block, start, MAX_PREVIEW_VALUES)
     } catch {
       // The row is valid, so it only exceeds a limit of the decoder.
-      return skipped
+      this.#skip(block, start)
+      return undefined
     }
   }
 
-  #decode(bytes: Buffer): Row {
+  #skip(block: Buffer, start: number): void {
+    this.#input.resetToRow(block, start, this.maxValues)
+    this.#input.countSkipped()
+    this.#decoder.skip(this.#input)
+  }
+
+  #decode(block: Buffer, start: number, maxValues: number): Json {
+    this.#input.resetToRow(block, start, maxValues)
+    this.#input.count()
+    this.#output.truncate(0)
+    this.#decoder.write(this.#input, this.#output)
+    const { json, types } = this.#output.result()
+    return buildJson(json, typedBuilder(types), JSON_OPTIONS)
+  }
+
+  #decodeRequired(block: Buffer, start: number): Json {
     try {
-      return decodePrefix(this.parsed, bytes, this.maxValues)
+      return this.#decode(block, start, Math.min(this.maxValues, MAX_VALUES))
     } catch (error) {
       if (error instanceof SizeLimitError) {
         error.message +=

@@ -1,56 +1,76 @@
 import type { RecordSpan } from '../../../protocol/records/record.ts'
-import type { Json } from '../../../util/json.ts'
-import { ID_END, prefixedId, SCHEMA_HEADER_SUFFIX } from '../../schema-registry/decoding/framing.ts'
+import {
+  ID_END,
+  LONG_BYTES,
+  prefixedId,
+  schemaHeaderTest,
+} from '../../schema-registry/decoding/framing.ts'
+import { JsonOutput } from '../../schema-registry/decoding/json-output.ts'
 import type { RangeDecoder, SchemaSource } from '../../schema-registry/format.ts'
 import type { SchemaType } from '../../schema-registry/model.ts'
 
-/** Maximum number of schemas. The values of further ones take the general path. */
+/** Maximum number of schemas. The data of further ones takes the general path. */
 const MAX_SCHEMAS = 1000
-/** Data of this size may be a 64-bit integer, which the general path reports. */
-const LONG_BYTES = 8
 /** The general path limits the memory for a large value. */
-const MAX_VALUE_BYTES = 64 * 1024
+const MAX_DATA_BYTES = 64 * 1024
+
+/** The JSON of a span's key and value, if they have a schema. It is valid until the next record is decoded. */
+export interface DecodedSpan {
+  key: JsonOutput | undefined
+  value: JsonOutput | undefined
+}
+
+export interface SpanSchema {
+  readonly id: number
+  readonly type: SchemaType
+  readonly source: SchemaSource
+  /** Whether it is registered for this part of this topic. Otherwise, 8 bytes may be a 64-bit integer. */
+  readonly isOwn: boolean
+}
 
 /**
- * Decodes Avro and Protobuf values in the bytes of their batch, without building a record first. It handles only
- * the schemas that the general path has used, and leaves every failure to that path.
+ * Decodes Avro and Protobuf keys or values in the bytes of their batch, without building a record first. It handles
+ * only the schemas that the general path has used, and leaves every failure to that path.
  */
 export class SpanDecoder {
-  readonly #decoders = new Map<number, RangeDecoder | undefined>()
-  #searched: Buffer | undefined
-  #hasSchemaHeader = false
-  private readonly field: string | undefined
+  readonly output: JsonOutput
+  /** The number of names that the last decoding has followed. */
+  depth = 0
+  readonly #schemas = new Map<number, { decoder: RangeDecoder | undefined; isOwn: boolean }>()
+  readonly #mayHaveSchemaHeader = schemaHeaderTest()
+  readonly part: 'key' | 'value'
+  private readonly names: readonly string[]
 
-  /** @param field the only top-level field to decode (default: the whole value) */
-  constructor(field?: string) {
-    this.field = field
+  /** @param names the path of the only field to decode, with its types (default: everything, without types) */
+  constructor(part: 'key' | 'value', names: readonly string[] = []) {
+    this.part = part
+    this.names = names
+    this.output = new JsonOutput(names.length > 0)
   }
 
   needs(id: number): boolean {
-    return !this.#decoders.has(id) && this.#decoders.size < MAX_SCHEMAS
+    return !this.#schemas.has(id) && this.#schemas.size < MAX_SCHEMAS
   }
 
-  async add(id: number, type: SchemaType, source: SchemaSource): Promise<void> {
-    this.#decoders.set(id, (await formatOf(type))?.rangeDecoder(source, this.field))
+  async add({ id, type, source, isOwn }: SpanSchema): Promise<void> {
+    const decoder = (await formatOf(type))?.rangeDecoder(source, this.names)
+    this.#schemas.set(id, { decoder, isOwn })
   }
 
-  decode(span: RecordSpan): Json | undefined {
-    const { bytes, valueStart, valueLength } = span
-    const decode = this.#decoders.get(prefixedId(bytes, valueStart, valueLength) ?? 0)
-    if (decode === undefined || valueLength === LONG_BYTES || valueLength > MAX_VALUE_BYTES)
-      return undefined
-    if (span.hasHeaders && this.#mayHaveSchemaHeader(bytes)) return undefined
+  /** @returns whether {@link output} has the result, which is empty if the field is absent */
+  decode(span: RecordSpan): boolean {
+    const { bytes } = span
+    const start = this.part === 'key' ? span.keyStart : span.valueStart
+    const length = this.part === 'key' ? span.keyLength : span.valueLength
+    const schema = this.#schemas.get(prefixedId(bytes, start, length) ?? 0)
+    if (schema?.decoder === undefined || length > MAX_DATA_BYTES) return false
+    if ((length === LONG_BYTES && !schema.isOwn) || this.#mayHaveSchemaHeader(span)) return false
+    this.depth = schema.decoder.depth
     try {
-      return decode(bytes, valueStart + ID_END, valueStart + valueLength)
+      return schema.decoder.decode(bytes, start + ID_END, start + length, this.output)
     } catch {
-      return undefined
+      return false
     }
-  }
-
-  #mayHaveSchemaHeader(bytes: Buffer): boolean {
-    if (bytes !== this.#searched) this.#hasSchemaHeader = bytes.includes(SCHEMA_HEADER_SUFFIX)
-    this.#searched = bytes
-    return this.#hasSchemaHeader
   }
 }
 

@@ -5,7 +5,8 @@ import {
   parseDateTime,
   parseTime,
 } from '../../../util/iso-8601.ts'
-import { isArray, type Json, JsonNumber, printJson } from '../../../util/json.ts'
+import { isArray, type Json, JsonNumber, printJson, quoted } from '../../../util/json.ts'
+import type { JsonOutput } from '../../schema-registry/decoding/json-output.ts'
 import {
   type TemporalType,
   TypedScalar,
@@ -29,6 +30,8 @@ export class Operand {
   readonly #number: Decimal | undefined
   readonly #double: number
   readonly #dateTime: DateTime | undefined
+  /** The JSON of the only string that is equal, if this is a test for that. */
+  readonly #equalJson: Buffer | undefined
   private readonly text: string
   private readonly isQuoted: boolean
   private readonly isOrdering: boolean
@@ -41,6 +44,8 @@ export class Operand {
     this.#number = isQuoted ? undefined : numberIn(text)
     this.#double = this.#number ? Number(text) : Number.NaN
     this.#dateTime = parseDateTime(text)
+    const isText = !isOrdering && this.isPlainText && (isQuoted || text !== 'null')
+    this.#equalJson = isText ? Buffer.from(quoted(text)) : undefined
   }
 
   /** Whether a string without a schema type is equal only if it has the same characters. */
@@ -66,6 +71,18 @@ export class Operand {
     return isArray(value)
       ? 'an array: select its elements with [*]'
       : 'an object: select one of its fields'
+  }
+
+  /** Like {@link compare}, but allocates nothing. Returns undefined unless the value is a simple number or string. */
+  compareOutput(output: JsonOutput): number | undefined {
+    if (this.#number !== undefined) {
+      // Rounding keeps the order, so only equal doubles need all their digits.
+      const difference = output.shortNumber() - this.#double
+      return difference < 0 || difference > 0 ? difference : undefined
+    }
+    const type = output.rootType
+    if (this.#equalJson === undefined || (type !== 'string' && type !== 'enum')) return undefined
+    return output.equals(this.#equalJson) ? 0 : Number.NaN
   }
 
   /** Compares text without a schema type, which may hold a number or a date. */

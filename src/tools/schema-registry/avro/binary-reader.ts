@@ -1,32 +1,39 @@
 import { isUtf8Range } from '../decoding/utf8.ts'
 
-/** A varint of up to this number of bits is exact as a `number`. */
-const MAX_NUMBER_SCALE = 2 ** 49
+/** Eight bytes of a varint hold every safe integer. */
+const MAX_NUMBER_SCALE = 2 ** 56
 
 /** Reads the primitives of Avro's binary encoding. The methods throw an Error for malformed data. */
 export class BinaryReader {
-  #at: number
-  private readonly bytes: Buffer
-  private readonly start
-  private readonly end
-  private readonly maxBytes
+  bytes: Buffer
+  #at = 0
+  #start = 0
+  #end: number
+  /** The end, or the position at which the maximum size is reached. */
+  #limit: number
+
+  constructor(bytes: Buffer) {
+    this.bytes = bytes
+    this.#end = bytes.length
+    this.#limit = bytes.length
+  }
 
   /** @param maxBytes limits a file's row, whose end is unknown */
-  constructor(bytes: Buffer, start = 0, end = bytes.length, maxBytes = Number.POSITIVE_INFINITY) {
+  reset(bytes: Buffer, start: number, end: number, maxBytes = end - start): void {
     this.bytes = bytes
-    this.start = start
-    this.end = end
-    this.maxBytes = maxBytes
     this.#at = start
+    this.#start = start
+    this.#end = end
+    this.#limit = Math.min(end, start + maxBytes)
   }
 
   /** The number of bytes read. */
   get position(): number {
-    return this.#at - this.start
+    return this.#at - this.#start
   }
 
   requireEnd(): void {
-    const left = this.end - this.#at
+    const left = this.#end - this.#at
     if (left > 0) throw new Error(`${left} trailing bytes after the value`)
   }
 
@@ -45,14 +52,20 @@ export class BinaryReader {
 
   /** Returns a bigint only for a long varint, because BigInt arithmetic is slow. */
   long(): number | bigint {
-    const first = this.#at
-    let value = 0
-    for (let scale = 1; scale < MAX_NUMBER_SCALE; scale *= 0x80) {
+    const byte = this.bytes[this.advance(1)]!
+    return byte < 0x80 ? (byte >> 1) ^ -(byte & 1) : this.#longerVarint(byte)
+  }
+
+  #longerVarint(firstByte: number): number | bigint {
+    const first = this.#at - 1
+    // Without the sign bit, the scale of the second byte is 64.
+    let size = (firstByte & 0x7f) >> 1
+    for (let scale = 0x40; 2 * scale < MAX_NUMBER_SCALE; scale *= 0x80) {
       const byte = this.bytes[this.advance(1)]!
-      value += (byte & 0x7f) * scale
+      size += (byte & 0x7f) * scale
       if (byte >= 0x80) continue
-      const isNegative = (this.bytes[first]! & 1) === 1
-      return isNegative ? -(value + 1) / 2 : value / 2
+      if (size >= Number.MAX_SAFE_INTEGER) break
+      return (firstByte & 1) === 1 ? -size - 1 : size
     }
     this.#at = first
     return this.#bigLong()
@@ -78,7 +91,7 @@ export class BinaryReader {
   /** Reads the length of a string or of bytes. */
   length(): number {
     const count = this.long()
-    if (count >= 0 && count <= this.end - this.start) return Number(count)
+    if (count >= 0 && count <= this.#end - this.#start) return Number(count)
     throw new Error(`invalid length ${count} at byte ${this.position}`)
   }
 
@@ -90,7 +103,13 @@ export class BinaryReader {
   /** Checks a string. @returns the index of its first byte */
   skipString(): number {
     const from = this.advance(this.length())
-    if (isUtf8Range(this.bytes, from, this.#at)) return from
+    this.requireUtf8(from)
+    return from
+  }
+
+  /** Checks the bytes between an index and the current position. */
+  requireUtf8(from: number): void {
+    if (isUtf8Range(this.bytes, from, this.#at)) return
     throw new Error(`invalid UTF-8 in the string that ends at byte ${this.position}`)
   }
 
@@ -103,28 +122,31 @@ export class BinaryReader {
 
   /** Reads an enum symbol or a union branch. */
   oneOf<Item>(items: readonly Item[]): Item {
+    return items[this.index(items.length)]!
+  }
+
+  /** Reads the index of one of a number of enum symbols or union branches. */
+  index(count: number): number {
     const index = this.long()
-    const item = items[Number(index)]
-    if (item !== undefined) return item
+    if (index >= 0 && index < count) return Number(index)
     throw new Error(`invalid enum or union index ${index} at byte ${this.position}`)
   }
 
   /** Returns the bytes that were read after a {@link position}. */
   since(position: number): Buffer {
-    return this.bytes.subarray(this.start + position, this.#at)
-  }
-
-  take(length: number): Buffer {
-    return this.bytes.subarray(this.advance(length), this.#at)
+    return this.bytes.subarray(this.#start + position, this.#at)
   }
 
   /** Returns the index of the first byte that it has passed. */
   advance(length: number): number {
     const from = this.#at
-    if (from + length > this.end) throw new Error('unexpected end of data')
-    if (from + length - this.start > this.maxBytes)
-      throw new Error(`the row exceeds the limit of ${this.maxBytes / 2 ** 20} MiB`)
+    if (from + length > this.#limit) throw this.#overrun(from + length)
     this.#at = from + length
     return from
+  }
+
+  #overrun(position: number): Error {
+    if (position > this.#end) return new Error('unexpected end of data')
+    return new Error(`the row exceeds the limit of ${(this.#limit - this.#start) / 2 ** 20} MiB`)
   }
 }

@@ -1,9 +1,10 @@
 import { isObject, type Json, JsonNumber } from '../../../util/json.ts'
-import { TypedScalar } from '../decoding/typed-json.ts'
+import { type JsonOutput, MAX_DECIMAL_PLACES, QUOTE } from '../decoding/json-output.ts'
 import { decimal } from '../json/decimal.ts'
 import type { FixedSchema, Primitive } from './schema.ts'
 
 export type DecimalSchema = Primitive | FixedSchema
+export type WriteBytes = (bytes: Buffer, start: number, end: number, output: JsonOutput) => void
 type Bytes = Buffer | { readonly problem: string }
 
 /** Limits the digits and the scale of a decimal, because converting it takes superlinear time. */
@@ -46,11 +47,32 @@ export function byteStringWarning(schema: DecimalSchema, text: string): string |
   return `is read as bytes, as in Avro's JSON encoding, so the decimal is ${amount}. For the amount ${text.slice(0, MAX_DIGITS)}, omit the quotes`
 }
 
-/** Returns the amount as text, or `{ "hex": … }` if the bytes are not an amount within the precision. */
-export function decimalJson(schema: DecimalSchema, bytes: Buffer): Json {
-  const amount = amountOf(schema, bytes)
-  if (amount === undefined) return new Map([['hex', bytes.toString('hex')]])
-  return new TypedScalar('number', amount)
+/** Writes the amount as text, or `{ "hex": … }` if the bytes are not an amount within the precision. */
+export function decimalWriter(schema: DecimalSchema): WriteBytes {
+  const scale = scaleOf(schema)
+  const maxDigits = Math.min(precisionOf(schema), MAX_DECIMAL_PLACES)
+  const smallLimit = scale > MAX_DECIMAL_PLACES ? 0 : Number(`1e${maxDigits}`)
+  return (bytes, start, end, output) => {
+    const unscaled = nearestInteger(bytes, start, end)
+    if (Math.abs(unscaled) < smallLimit) {
+      output.note('number')
+      output.byte(QUOTE)
+      output.decimal(unscaled, scale)
+      output.byte(QUOTE)
+      return
+    }
+    const amount = amountOf(schema, bytes.subarray(start, end))
+    if (amount !== undefined) output.note('number')
+    output.ascii(amount ? `"${amount}"` : `{"hex":"${bytes.toString('hex', start, end)}"}`)
+  }
+}
+
+/** Reads big-endian two's complement, which is exact for a safe integer. Returns NaN for an invalid length. */
+function nearestInteger(bytes: Buffer, start: number, end: number): number {
+  if (start === end || end - start > MAX_DIGITS) return Number.NaN
+  let value = (bytes[start]! << 24) >> 24
+  for (let at = start + 1; at < end; at++) value = 256 * value + bytes[at]!
+  return value
 }
 
 const scaleOf = ({ attributes }: DecimalSchema): number => Number(attributes.get('scale') ?? 0)

@@ -30,7 +30,7 @@ const MAX_SHOWN = 100
 const MAX_SYMBOLS = 50
 
 /**
- * Encodes a value in the form that `decodeValue` returns. Logical types also accept their readable
+ * Encodes a value in the form that decoding writes. Logical types also accept their readable
  * form. Fields with a default may be omitted. A union uses the branch named as in Avro's JSON encoding,
  * `{ "string": "x" }`, or else the best matching one.
  *

@@ -1,8 +1,9 @@
 import type { Json } from '../../../util/json.ts'
+import { JsonOutput } from '../decoding/json-output.ts'
+import type { JsonText } from '../decoding/typed-json.ts'
 import type { AvroForm, ExplainWork, RangeDecoder, Warn } from '../format.ts'
-import { BinaryReader } from './binary-reader.ts'
 import { compareSchemas, type Mismatch } from './compare.ts'
-import { decodeField, decodeValue, validateValue } from './decode.ts'
+import { decoderOf, selectionOf, writeValue } from './decoder.ts'
 import { encodeValue } from './encode.ts'
 import { explainSchemas } from './explain.ts'
 import { logicalTypeOf } from './logical-values.ts'
@@ -13,6 +14,7 @@ import { printSchema } from './print.ts'
 import { AmbiguousField } from './resolution.ts'
 import { resolveValue } from './resolve.ts'
 import { isNamed, type Schema } from './schema.ts'
+import { ValueReader } from './value-reader.ts'
 
 /** A schema text and the texts of its references, dependencies first. */
 interface Source {
@@ -49,35 +51,50 @@ export const avro = {
     return format === 'resolved' ? printSchema(parse(source).schema, new Set()) : undefined
   },
 
-  /** @param bytes exactly one value; see `decodeValue` */
-  decode(source: Source, bytes: Buffer, { isAvroJson, isPlainAvro }: AvroForm = {}): Json {
+  /**
+   * Decodes a value to JSON from which `encode` restores it.
+   *
+   * @throws Error if the bytes are not exactly one value of the schema, or exceed a limit
+   */
+  decode(source: Source, bytes: Buffer, form: AvroForm = {}, output = new JsonOutput()): JsonText {
     const schema = parseOnce(source)
-    const binary = isPlainAvro ? bytes : fromPayload(schema, bytes)
-    return decodeValue(schema, new BinaryReader(binary), isAvroJson)
+    const input = new ValueReader(form.isPlainAvro ? bytes : fromPayload(schema, bytes))
+    writeValue(decoderOf(schema, form.isAvroJson ? 'avro' : 'readable').write, input, output)
+    return output.result()
   },
 
   /** Decodes a payload that `decode` accepts, as a consumer with another schema does. */
-  resolve(reader: Source, writer: Source, payload: Buffer): Json {
+  resolve(reader: Source, writer: Source, payload: Buffer, output = new JsonOutput()): JsonText {
     const [wanted, given] = [parseOnce(reader), parseOnce(writer)]
     const binary = resolveValue(wanted, given, fromPayload(given, payload))
-    return decodeValue(wanted, new BinaryReader(binary))
+    return avro.decode(reader, binary, { isPlainAvro: true }, output)
   },
 
-  /** Returns undefined if the schema is no record, or has no such field. */
-  rangeDecoder(source: Source, fieldName?: string): RangeDecoder | undefined {
+  /** Returns undefined for the schema `bytes`, whose payload has no length. */
+  rangeDecoder(source: Source, names: readonly string[]): RangeDecoder | undefined {
     const schema = parseOnce(source)
-    if (schema.type !== 'record') return undefined
-    if (fieldName === undefined)
-      return (bytes, start, end) => decodeValue(schema, new BinaryReader(bytes, start, end))
-    const field = schema.fields.find(({ name }) => name === fieldName)
-    if (field === undefined) return undefined
-    return (bytes, start, end) => decodeField(schema, field, new BinaryReader(bytes, start, end))
+    if (schema.type === 'bytes') return undefined
+    const { write, depth } = selectionOf(schema, names)
+    const input = new ValueReader(Buffer.alloc(0))
+    return {
+      depth,
+      decode: (bytes, start, end, output) => {
+        input.reset(bytes, start, end)
+        writeValue(write, input, output)
+        return true
+      },
+    }
   },
 
-  /** Returns a function that throws if its bytes are not exactly one value of the schema. */
+  /** Returns a function that throws if its bytes are not exactly one value. It does not limit the number of values. */
   validator(source: Source): (bytes: Buffer) => void {
     const schema = parseOnce(source)
-    return (bytes) => validateValue(schema, new BinaryReader(fromPayload(schema, bytes)))
+    const { skip } = decoderOf(schema)
+    return (bytes) => {
+      const input = new ValueReader(fromPayload(schema, bytes))
+      skip(input)
+      input.requireEnd()
+    }
   },
 
   /** Returns the full name of a record, enum or fixed type. */

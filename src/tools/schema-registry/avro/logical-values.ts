@@ -1,7 +1,7 @@
 import { epochNanos, parseDateTime, parseTime } from '../../../util/iso-8601.ts'
 import { type Json, JsonNumber } from '../../../util/json.ts'
-import { TypedScalar, unitNanos } from '../decoding/typed-json.ts'
-import { type DecimalSchema, decimalBytes, decimalJson, decimalWarning } from './decimals.ts'
+import { unitNanos } from '../decoding/typed-json.ts'
+import { type DecimalSchema, decimalBytes, decimalWarning } from './decimals.ts'
 import { isLogical } from './logical.ts'
 import type { Primitive, Schema } from './schema.ts'
 
@@ -47,15 +47,6 @@ export function logicalWarning(schema: Schema, value: Json): string | undefined 
   if (type === 'decimal') return decimalWarning(schema as DecimalSchema, value)
   if (type !== 'uuid' || schema.type !== 'string' || isUuid(value)) return undefined
   return 'is not a UUID. It is stored as written, but a consumer that parses UUIDs will reject it'
-}
-
-/** Formats a decimal or UUID. Other bytes become the characters 0 to 255, as in Avro's JSON encoding. */
-export function toReadable(schema: Schema, bytes: Buffer): Json {
-  const type = logicalTypeOf(schema)
-  if (type === 'decimal') return decimalJson(schema as DecimalSchema, bytes)
-  if (type !== 'uuid') return new TypedScalar('string', bytes.toString('latin1'))
-  const hex = bytes.toString('hex')
-  return new TypedScalar('uuid', hex.replace(/^(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-'))
 }
 
 export const isUuid = (text: string): boolean => UUID.test(text)

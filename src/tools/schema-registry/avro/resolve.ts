@@ -1,10 +1,10 @@
-import { BinaryReader } from './binary-reader.ts'
 import { BinaryWriter } from './binary-writer.ts'
-import { skipValue } from './decode.ts'
+import { decoderOf } from './decoder.ts'
 import { encodeValue } from './encode.ts'
 import { readingType, writtenField } from './resolution.ts'
 import type { EnumSchema, Field, RecordSchema, Schema } from './schema.ts'
 import { typeName } from './unions.ts'
+import { ValueReader } from './value-reader.ts'
 
 /** Maximum size of a converted value. Defaults take bytes that the written value does not have. */
 const MAX_RESOLVED_MIB = 32
@@ -12,12 +12,12 @@ const MAX_RESOLVED_MIB = 32
 /**
  * Converts a value to the encoding of a reader's schema, as a consumer with that schema reads it.
  *
- * @param bytes a value that `decodeValue` accepts, which limits its depth and its size
+ * @param bytes a value that `writeValue` accepts, which limits its depth and its size
  * @throws Error that names the field, if the reader cannot read this value
  */
 export function resolveValue(reader: Schema, writer: Schema, bytes: Buffer): Buffer {
   const output = new BinaryWriter()
-  convert(reader, writer, new BinaryReader(bytes), { output, path: '' })
+  convert(reader, writer, new ValueReader(bytes), { output, path: '' })
   return output.bytes
 }
 
@@ -29,7 +29,7 @@ interface Target {
 
 const placeOf = ({ path }: Target): string => (path === '' ? 'the value' : `the field ${path}`)
 
-function convert(wanted: Schema, given: Schema, input: BinaryReader, target: Target): void {
+function convert(wanted: Schema, given: Schema, input: ValueReader, target: Target): void {
   const { output } = target
   if (output.length > MAX_RESOLVED_MIB * 2 ** 20)
     throw new Error(`with its defaults, the value exceeds ${MAX_RESOLVED_MIB} MiB`)
@@ -79,13 +79,13 @@ function requireMatchingItems(reader: Schema, writer: Schema, target: Target): v
   requireMatchingItems(read, written, items)
 }
 
-function valueBytes(schema: Schema, input: BinaryReader): Buffer {
+function valueBytes(schema: Schema, input: ValueReader): Buffer {
   const start = input.position
-  skipValue(schema, input)
+  decoderOf(schema).skip(input)
   return input.since(start)
 }
 
-function convertBlocks(input: BinaryReader, output: BinaryWriter, convertItem: () => void): void {
+function convertBlocks(input: ValueReader, output: BinaryWriter, convertItem: () => void): void {
   for (let count = input.blockCount(); count > 0; count = input.blockCount()) {
     output.long(count)
     for (let i = 0; i < count; i++) convertItem()
@@ -103,7 +103,7 @@ function symbolIndex(reader: EnumSchema, symbol: string, target: Target): number
 function convertFields(
   reader: RecordSchema,
   writer: RecordSchema,
-  input: BinaryReader,
+  input: ValueReader,
   { output, path }: Target,
 ): void {
   const written = new Map(writer.fields.map((field) => [field, valueBytes(field.type, input)]))
@@ -111,7 +111,7 @@ function convertFields(
     const target = { output, path: path === '' ? field.name : `${path}.${field.name}` }
     const source = writtenField(field, writer)
     if (source !== undefined) {
-      convert(field.type, source.type, new BinaryReader(written.get(source)!), target)
+      convert(field.type, source.type, new ValueReader(written.get(source)!), target)
     } else if (field.default !== undefined) {
       output.fixed(defaultBytes(reader, field))
     } else {

@@ -5,7 +5,8 @@ import { isUtf8 } from '../../../env/values.ts'
 import { type Json, parseJson, printJson } from '../../../util/json.ts'
 import type { AvroForm, SchemaSource } from '../format.ts'
 import type { SchemaType } from '../model.ts'
-import { type ValueTypes, valueTypes } from './typed-json.ts'
+import { JsonOutput } from './json-output.ts'
+import { type JsonText, valueTypes } from './typed-json.ts'
 
 /** The schema of a consumer, which can differ from that of the data. */
 export interface ReaderSchema {
@@ -32,9 +33,7 @@ export interface DataWork extends DecodeOptions {
   readonly ends: readonly number[]
 }
 
-export interface DecodedJson {
-  readonly json: string
-  readonly types?: ValueTypes
+export interface DecodedJson extends JsonText {
   /** The full name of a Protobuf message, unless it is the first one in its schema. */
   readonly message?: string
 }
@@ -59,12 +58,12 @@ const printed = (value: Json, { withTypes }: DataWork): DecodedJson =>
 
 /** Each decoder is loaded on first use. */
 const DECODERS: Readonly<Record<SchemaType, (work: DataWork) => Promise<Decoder>>> = {
-  AVRO: async () => {
+  AVRO: async ({ withTypes }) => {
     const { avro } = await import('../avro/index.ts')
+    const output = new JsonOutput(withTypes)
     return {
-      decode: (work, data) => printed(avro.decode(work.source, data, work), work),
-      resolve: (work, data, reader) =>
-        printed(avro.resolve(reader.source, work.source, data), work),
+      decode: (work, data) => avro.decode(work.source, data, work, output),
+      resolve: (work, data, reader) => avro.resolve(reader.source, work.source, data, output),
     }
   },
   JSON: async ({ reader }) => {

@@ -50,18 +50,29 @@ export function prefixedId(bytes: Buffer, start: number, size: number): number |
 export const mayStartWithSchemaId = (bytes: Buffer, start: number): boolean =>
   start >= 0 && bytes[start] === ID_MAGIC
 
-/** Returns a test for undecoded records. If it is true, {@link encodedData} finds no schema in either part. */
-export function plainSpanTest(): (span: RecordSpan) => boolean {
+/** Tests whether a key or value has a prefix that {@link encodedData} accepts. */
+export const hasSchemaId = (bytes: Buffer, start: number, size: number): boolean =>
+  (prefixedId(bytes, start, size) ?? 0) > 0
+
+/** Returns a test of whether a header of an undecoded record may name a schema. It searches each batch once. */
+export function schemaHeaderTest(): (span: RecordSpan) => boolean {
   let searched: Buffer | undefined
   let hasSchemaHeader = false
-  return ({ bytes, keyStart, keyLength, valueStart, valueLength, hasHeaders }) => {
-    if ((prefixedId(bytes, keyStart, keyLength) ?? 0) > 0) return false
-    if ((prefixedId(bytes, valueStart, valueLength) ?? 0) > 0) return false
-    if (!hasHeaders) return true
+  return ({ bytes, hasHeaders }) => {
+    if (!hasHeaders) return false
     if (bytes !== searched) hasSchemaHeader = bytes.includes(SCHEMA_HEADER_SUFFIX)
     searched = bytes
-    return !hasSchemaHeader
+    return hasSchemaHeader
   }
+}
+
+/** Returns a test for undecoded records. If it is true, {@link encodedData} finds no schema in either part. */
+export function plainSpanTest(): (span: RecordSpan) => boolean {
+  const mayHaveSchemaHeader = schemaHeaderTest()
+  return (span) =>
+    !hasSchemaId(span.bytes, span.keyStart, span.keyLength) &&
+    !hasSchemaId(span.bytes, span.valueStart, span.valueLength) &&
+    !mayHaveSchemaHeader(span)
 }
 
 /** Tests whether a record has a value that references no schema. */

@@ -3,6 +3,9 @@ import { decimal } from '../json/decimal.ts'
 
 /** A number with a larger exponent exceeds every fixed-size integer type. */
 const MAX_INTEGER_EXPONENT = 20
+/** In this range, multiplying a float by the powers of ten that yield its nine digits is exact. */
+const MIN_SCALED_FLOAT = 1e-3
+const MAX_SCALED_FLOAT = 1e6
 
 /** Returns undefined if the number has a fraction, or is far beyond 64 bits. */
 export function exactInteger({ text }: JsonNumber): bigint | undefined {
@@ -39,6 +42,13 @@ export function fits(text: string, type: 'float' | 'double'): boolean {
 /** Returns the shortest decimal that has the same 32-bit float value. */
 export function shortestFloat(value: number): number {
   const float = Math.fround(value)
+  const size = Math.abs(float)
+  if (size >= MIN_SCALED_FLOAT && size < MAX_SCALED_FLOAT) {
+    for (let scale = 1; ; scale *= 10) {
+      const shorter = Math.round(size * scale) / scale
+      if (Math.fround(shorter) === size) return Math.sign(float) * shorter
+    }
+  }
   for (let digits = 1; digits <= 9; digits++) {
     const shorter = Number(float.toPrecision(digits))
     if (Math.fround(shorter) === float) return shorter

@@ -33,8 +33,16 @@ export type ValueType =
 /** The names of a Protobuf message's fields, by their ProtoJSON names. */
 export type FieldAliases = ReadonlyMap<string, string>
 
+/** The type of a scalar, the mark of a {@link NamedBranch}, or the aliases of an {@link AliasedObject}. */
+export type TypeNote = ValueType | 'branch' | FieldAliases
+
 /** The types of the values in a JSON text, by their offset. */
-export type ValueTypes = ReadonlyMap<number, ValueType | 'branch' | FieldAliases>
+export type ValueTypes = ReadonlyMap<number, TypeNote>
+
+export interface JsonText {
+  readonly json: string
+  readonly types?: ValueTypes
+}
 
 /** A string or number with its schema type. `text` is its JSON form. */
 export class TypedScalar extends JsonNumber {

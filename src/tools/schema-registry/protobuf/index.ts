@@ -4,7 +4,8 @@ import {
   hasCustomJsonRepresentation,
   isWrapperDesc,
 } from '@bufbuild/protobuf/wkt'
-import type { Json } from '../../../util/json.ts'
+import { type Json, printJson } from '../../../util/json.ts'
+import { valueTypes } from '../decoding/typed-json.ts'
 import type { ExplainWork, RangeDecoder } from '../format.ts'
 import { compareFiles, type Difference, localName } from './compare.ts'
 import { encodeRecord, findMessage } from './encode.ts'
@@ -83,17 +84,28 @@ export const protobuf = {
   },
 
   /** Decodes only the first message of the schema. Returns undefined if it has no such field. */
-  rangeDecoder(source: Source, fieldName?: string): RangeDecoder | undefined {
+  rangeDecoder(source: Source, [fieldName]: readonly string[]): RangeDecoder | undefined {
     const schema = load(source)
     const [desc] = schema.file.messages
     if (desc === undefined || hasCustomJsonRepresentation(desc)) return undefined
     const name = aliasesOf(desc).get(fieldName ?? '') ?? fieldName
     const field = desc.fields.find((each) => each.name === name)
     if (fieldName !== undefined && field === undefined) return undefined
-    return (bytes, start, end) => {
-      if (start === end || bytes[start] !== 0) return undefined
-      const reader = new WireReader(bytes, start + 1, end)
-      return field ? decodeField(schema, field, reader) : decodeRecord(schema, desc, reader)
+    return {
+      depth: field ? 1 : 0,
+      decode: (bytes, start, end, output) => {
+        if (start === end || bytes[start] !== 0) return false
+        const reader = new WireReader(bytes, start + 1, end)
+        const value = field
+          ? decodeField(schema, field, reader)
+          : decodeRecord(schema, desc, reader)
+        if (value === undefined) return false
+        const json = printJson(value)
+        output.truncate(0)
+        output.appendText(json)
+        if (field) for (const [offset, type] of valueTypes(value)) output.note(type, offset)
+        return !field || json.length === output.length
+      },
     }
   },
 

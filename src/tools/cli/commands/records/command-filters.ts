@@ -1,7 +1,6 @@
 // Compiles the options that select records by their content.
 
 import { type ByteCondition, byteConditionsOf } from '../../../record-io/display/byte-filter.ts'
-import { type FieldRejection, fieldRejection } from '../../../record-io/display/field-rejection.ts'
 import {
   allOf,
   type Condition,
@@ -25,8 +24,6 @@ export interface CommandFilters {
   /** Collects the problems that `filter` meets. */
   readonly mismatches: TypeMismatches
   readonly byteConditions: readonly ByteCondition[]
-  /** The like for values that have a schema. */
-  readonly rejection: FieldRejection | undefined
 }
 
 interface CompiledFilter {
@@ -68,7 +65,6 @@ export function commandFilters(call: FilterCall): CommandFilters {
     conditions,
     filter: allOf(all.map(({ filter }) => filter)),
     mismatches,
-    rejection: fieldRejection(conditions, mismatches),
     byteConditions: byteConditionsOf(conditions, mismatches),
   }
 }

@@ -21,9 +21,9 @@ export function countingLateRecords(
     ...printer,
     addSpan:
       addSpan &&
-      ((source, span) => {
+      ((source, span, decoded) => {
         if (!isInRange(times, span.timestamp)) count++
-        addSpan(source, span)
+        addSpan(source, span, decoded)
       }),
     add: (records) => {
       for (const { model } of records) if (!isInRange(times, model.timestampMs)) count++

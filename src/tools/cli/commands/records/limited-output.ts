@@ -59,9 +59,10 @@ export class LimitedOutput {
   async printRange(reader: TopicReader, range: OffsetRange): Promise<void> {
     const { mayMatch, createSkipper } = this.selector.of(range.topic)
     const skipper = createSkipper()
+    const printSpan = this.#spanPrinter(range)
     const skips: SkipRecord | undefined = skipper
-      ? (span) => !this.isFull && skipper(span)
-      : this.#spanPrinter(range)
+      ? (span) => !this.isFull && (skipper(span) || printSpan?.(span) === true)
+      : printSpan
     const visit: Visit = (batch, at, record) => {
       // Looking for one more match could scan the whole topic, so any unread record counts.
       this.isTruncated ||= this.isFull
@@ -128,16 +129,16 @@ export class LimitedOutput {
     await finishStep()
   }
 
-  /** Returns a function that passes a record to the printer without decoding it, if that is possible. */
+  /** Returns a function that passes a record to the printer in the bytes of its batch, if that is possible. */
   #spanPrinter(source: TopicPartition): SkipRecord | undefined {
     const { addSpan } = this.printer
-    const { selectsAll, passesAsStored, decodedValue } = this.selector.of(source.topic)
-    if (addSpan === undefined || !selectsAll) return undefined
+    const { selectSpan } = this.selector.of(source.topic)
+    if (addSpan === undefined) return undefined
     return (span) => {
       if (this.#pending.length > 0 || this.#spanCount >= this.capacity) return false
-      const value = decodedValue(span)
-      if (value === undefined && !passesAsStored(span)) return false
-      addSpan(source, span, value)
+      const decoded = selectSpan(span)
+      if (decoded === undefined) return false
+      addSpan(source, span, decoded)
       this.#spanCount++
       this.#lastSpanOffset = span.offset
       return true

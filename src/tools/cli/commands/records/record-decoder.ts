@@ -1,5 +1,5 @@
 import { inlineExecutor } from '../../../../env/threads/executor.ts'
-import { contentBytes } from '../../../../protocol/records/record.ts'
+import { contentBytes, type RecordSpan } from '../../../../protocol/records/record.ts'
 import type { RecordModel } from '../../../admin/models.ts'
 import {
   type DecodedParts,
@@ -7,13 +7,15 @@ import {
   type RecordData,
 } from '../../../record-io/display/record-filter.ts'
 import { decodeWithFile } from '../../../record-io/schemas/local-schema.ts'
-import type { SpanDecoder } from '../../../record-io/schemas/span-decoder.ts'
+import { type DecodedSpan, SpanDecoder } from '../../../record-io/schemas/span-decoder.ts'
 import type { DecodedText, ReaderSchema } from '../../../schema-registry/decoding/data-job.ts'
 import { type DecodedData, decodedData } from '../../../schema-registry/decoding/decoder.ts'
 import {
   encodedData,
+  hasSchemaId,
   hasSizeOfLong,
   isPlainValue,
+  schemaHeaderTest,
 } from '../../../schema-registry/decoding/framing.ts'
 import { Formats } from '../../../schema-registry/formats.ts'
 import type { SchemaType } from '../../../schema-registry/model.ts'
@@ -91,8 +93,8 @@ export interface DecoderOptions {
   /** Whether to leave keys and values undecoded. */
   readonly isRaw: boolean
   readonly notify: (message: string) => void
-  /** Receives the schemas with which values have been decoded. */
-  readonly spans: SpanDecoder | undefined
+  /** Receive the schemas with which keys and values have been decoded. */
+  readonly fieldDecoders: readonly SpanDecoder[]
 }
 
 /** Decodes the keys and values of one topic, with local schema files or the schemas that they reference. */
@@ -103,6 +105,10 @@ export class RecordDecoder {
   #outage: { readonly error: RegistryError; readonly untilMs: number } | undefined
   #firstPlain: RecordModel | undefined
   #hasSerialized = false
+  readonly #keys = new SpanDecoder('key')
+  readonly #values = new SpanDecoder('value')
+  readonly #decodedSpan: DecodedSpan = { key: undefined, value: undefined }
+  readonly #mayHaveSchemaHeader = schemaHeaderTest()
   private readonly call: ReadCall
   private readonly sources: SchemaSources
   private readonly options: DecoderOptions
@@ -138,6 +144,22 @@ export class RecordDecoder {
     })
   }
 
+  /** Decodes a record in its batch. Returns undefined if it needs {@link decode}, which may have to report it. */
+  decodeSpan(span: RecordSpan): DecodedSpan | undefined {
+    const decoded = this.#decodedSpan
+    if (this.options.isRaw) return decoded
+    if (this.sources.local.key !== undefined || this.#mayHaveSchemaHeader(span)) return undefined
+    const { bytes, valueLength } = span
+    const hasKey = hasSchemaId(bytes, span.keyStart, span.keyLength)
+    const hasValue = hasSchemaId(bytes, span.valueStart, valueLength)
+    if (!hasValue && valueLength >= 0 && !this.ignoresPlain) return undefined
+    if (hasKey && !this.#keys.decode(span)) return undefined
+    if (hasValue && !this.#values.decode(span)) return undefined
+    decoded.key = hasKey ? this.#keys.output : undefined
+    decoded.value = hasValue ? this.#values.output : undefined
+    return decoded
+  }
+
   /** Whether {@link decode} would neither change nor report a further record that references no schema. */
   get ignoresPlain(): boolean {
     return this.sources.local.key === undefined && this.#firstPlain !== undefined
@@ -167,7 +189,7 @@ export class RecordDecoder {
       if (encoded.every((each) => !each || hasSizeOfLong(each))) this.#reportLongs(results, part)
       // The id of a GUID's schema can belong to another context.
       const byId = results.filter((_, i) => typeof encoded[i]?.schema === 'number')
-      if (part === 'value' && reader === undefined) await this.#addSpanSchemas(byId, subject)
+      if (!local.key && !reader) await this.#addSpanSchemas(byId, part, subject)
       return results
     } catch (error) {
       // Without --schema-registry, decoding is best effort.
@@ -178,13 +200,21 @@ export class RecordDecoder {
     }
   }
 
-  async #addSpanSchemas(results: readonly (DecodedData | undefined)[], subject: string) {
-    const { spans } = this.options
+  async #addSpanSchemas(
+    results: readonly (DecodedData | undefined)[],
+    part: Part,
+    subject: string,
+  ): Promise<void> {
     const { schemas } = await this.sources.store()
-    for (const result of results) {
-      if (result === undefined || 'problem' in result || !spans?.needs(result.schema.id)) continue
-      const schema = await schemas.schemaById(result.schema.id, { subject })
-      await spans.add(result.schema.id, schema.schemaType, await schemas.source(schema))
+    for (const decoder of [this.#keys, this.#values, ...this.options.fieldDecoders]) {
+      if (decoder.part !== part) continue
+      for (const result of results) {
+        if (result === undefined || 'problem' in result || !decoder.needs(result.schema.id))
+          continue
+        const { id, schemaType: type } = result.schema
+        const source = await schemas.source(await schemas.schemaById(id, { subject }))
+        await decoder.add({ id, type, source, isOwn: result.schema.subject === subject })
+      }
     }
   }
 

@@ -2,6 +2,7 @@ import { contentBytes, type RecordSpan } from '../../../../protocol/records/reco
 import type { TopicPartition } from '../../../../protocol/topic-partition.ts'
 import { GrowingBuffer } from '../../../../util/growing-buffer.ts'
 import { compileFormat, FormattedRecord } from '../../../record-io/display/format-string.ts'
+import type { DecodedSpan } from '../../../record-io/schemas/span-decoder.ts'
 import type { CommandOutput } from '../../context/command.ts'
 import { writeLines } from '../../context/write-lines.ts'
 import { UsageError, withUsageErrors } from '../../parsing/usage.ts'
@@ -27,9 +28,9 @@ export interface RecordPrinter {
   readonly mergesPartitions?: boolean
   /** Resolves when the output can take more records. */
   add(records: readonly ShownRecord[]): Promise<void>
-  /** Takes a record in its batch, with its value if that is decoded. The next {@link add} writes it before its own records. */
+  /** Takes a record in its batch, with its decoded parts. The next {@link add} writes it before its own records. */
   readonly addSpan?:
-    | ((source: TopicPartition, span: RecordSpan, decodedValue?: string) => void)
+    | ((source: TopicPartition, span: RecordSpan, decoded: DecodedSpan) => void)
     | undefined
   finish(isTruncated: boolean): Promise<CommandOutput>
 }
@@ -90,9 +91,9 @@ function jsonPrinter(call: ReadCall, before: () => Buffer, after: Buffer): Recor
   const spans = new SpanJson(output)
   return {
     showsDetails: isSeveralTopics(call.args),
-    addSpan: (source, span, decodedValue) => {
+    addSpan: (source, span, decoded) => {
       output.append(before())
-      spans.append(source, span, decodedValue)
+      spans.append(source, span, decoded)
       output.append(after)
     },
     add: (records) => {
@@ -133,16 +134,12 @@ function formatPrinter(call: ReadCall, format: string): RecordPrinter {
     compileFormat(format, isStdoutTerminal() ? escaped : undefined),
   )
   const output = new GrowingBuffer()
-  const text = new GrowingBuffer()
   const view = new FormattedRecord()
   return {
-    addSpan: (source, span, decodedValue) => {
+    addSpan: (source, span, { key, value }) => {
       view.ofSpan(source, span)
-      if (decodedValue !== undefined) {
-        text.length = 0
-        text.appendText(decodedValue)
-        view.value.set(text.bytes, 0, text.length)
-      }
+      if (key !== undefined) view.key.set(key.bytes, 0, key.length)
+      if (value !== undefined) view.value.set(value.bytes, 0, value.length)
       render(view, output)
     },
     add: (records) => {

@@ -1,5 +1,4 @@
 import type { RecordSpan, SkipRecord } from '../../../../protocol/records/record.ts'
-import { printJson } from '../../../../util/json.ts'
 import type { RecordModel } from '../../../admin/models.ts'
 import { byteFilter } from '../../../record-io/display/byte-filter.ts'
 import { type FindObstacle, obstacleFinder } from '../../../record-io/display/filter-obstacle.ts'
@@ -9,6 +8,7 @@ import {
   matchFinder,
   type RecordMatch,
 } from '../../../record-io/display/record-matches.ts'
+import { SpanFilter } from '../../../record-io/display/span-filter.ts'
 import {
   mergeUntested,
   NO_UNTESTED,
@@ -16,8 +16,7 @@ import {
   type UntestedRecords,
   untestedWarnings,
 } from '../../../record-io/display/untested-records.ts'
-import { SpanDecoder } from '../../../record-io/schemas/span-decoder.ts'
-import { mayStartWithSchemaId, plainSpanTest } from '../../../schema-registry/decoding/framing.ts'
+import type { DecodedSpan } from '../../../record-io/schemas/span-decoder.ts'
 import { withUsageErrors } from '../../parsing/usage.ts'
 import { type CommandFilters, commandFilters } from './command-filters.ts'
 import type { ReadCall } from './options.ts'
@@ -50,10 +49,8 @@ export interface TopicSelector {
   readonly mayMatch: RecordFilter
   /** Rules out most of those before they are decoded, if the filters allow it. Each read needs its own. */
   createSkipper(): SkipRecord | undefined
-  /** Tests whether `select` would return a record without decoding or reporting anything. */
-  passesAsStored(span: RecordSpan): boolean
-  /** Returns the decoded value, if `select` would return the record with only that, and report nothing. */
-  decodedValue(span: RecordSpan): string | undefined
+  /** Returns the decoded parts if `select` would certainly return the record, and report nothing. */
+  selectSpan(span: RecordSpan): DecodedSpan | undefined
 }
 
 /** The filters of a command, and the problems that they have met in any topic. */
@@ -115,33 +112,22 @@ export class RecordSelector {
   #selectorOf(topic: string): TopicSelector {
     const { call, mode } = this
     const notify = (message: string): void => call.notify(this.#aboutTopic(topic, message))
-    const { filter, byteConditions, rejection } = this.filters
-    const selectsAll = this.filters.conditions.length === 0
-    const usesSpans = (selectsAll || rejection) && this.sources.local.key === undefined
-    const spans = usesSpans ? new SpanDecoder(rejection?.field) : undefined
-    const options = { topic, isRaw: mode.isRaw, notify, spans }
+    const { filter, conditions, mismatches, byteConditions } = this.filters
+    const spanFilter = new SpanFilter(conditions, mismatches)
+    const options = { topic, isRaw: mode.isRaw, notify, fieldDecoders: spanFilter.decoders }
     const decoder = new RecordDecoder(call, this.sources, options)
-    const isRejected = (span: RecordSpan): boolean => {
-      const field = rejection?.isSettled() ? spans?.decode(span) : undefined
-      return field !== undefined && rejection!.rejects(field)
-    }
-    const isPlain = plainSpanTest()
+    const isRejected: SkipRecord | undefined =
+      spanFilter.decoders.length === 0 ? undefined : (span) => spanFilter.test(span) === false
     return {
       select: (models) => this.#select(decoder, models),
-      selectsAll,
-      passesAsStored: (span) =>
-        selectsAll && (mode.isRaw || (decoder.ignoresPlain && isPlain(span))),
-      decodedValue: (span) => {
-        if (!selectsAll || mayStartWithSchemaId(span.bytes, span.keyStart)) return undefined
-        const value = spans?.decode(span)
-        return value === undefined ? undefined : printJson(value)
-      },
+      selectsAll: conditions.length === 0,
+      selectSpan: (span) => (spanFilter.test(span) ? decoder.decodeSpan(span) : undefined),
       decode: (models) => decoder.decode(models),
       mayMatch: (record) => !decoder.ignores(record) || filter(record),
       createSkipper: () => {
-        if (byteConditions.length === 0) return rejection && isRejected
+        if (byteConditions.length === 0) return isRejected
         const skips = byteFilter(byteConditions)
-        return (span) => (decoder.ignoresPlain && skips(span)) || isRejected(span)
+        return (span) => (decoder.ignoresPlain && skips(span)) || isRejected?.(span) === true
       },
     }
   }

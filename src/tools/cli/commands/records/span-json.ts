@@ -6,11 +6,15 @@ import type { TopicPartition } from '../../../../protocol/topic-partition.ts'
 import type { GrowingBuffer } from '../../../../util/growing-buffer.ts'
 import { storedModel } from '../../../admin/models.ts'
 import { appendAsciiString } from '../../../record-io/json/json-string.ts'
+import type { DecodedSpan } from '../../../record-io/schemas/span-decoder.ts'
 import { escapeJson } from '../../terminal/terminal.ts'
 
 const TIMESTAMP = Buffer.from(',"timestampMs":')
 const VALUE = Buffer.from(',"value":')
 const HEADERS = Buffer.from(',"headers":[')
+const DECODED_KEY = Buffer.from(',"decodedKey":')
+const DECODED_VALUE = Buffer.from(',"decodedValue":')
+const DELETE = 0x7f
 const OBJECT_END = Buffer.from('}')
 const NULL = Buffer.from('null')
 const NO_CONTENT = { offset: 0, timestamp: 0, key: null, value: null, headers: [] }
@@ -27,7 +31,7 @@ export class SpanJson {
     this.output = output
   }
 
-  append(source: TopicPartition, span: RecordSpan, decodedValue?: string): void {
+  append(source: TopicPartition, span: RecordSpan, { key, value }: DecodedSpan): void {
     const { output } = this
     const { bytes, batch, at } = span
     if (span !== this.#span) {
@@ -48,9 +52,22 @@ export class SpanJson {
     output.append(this.#shared[2]!)
     if (!isTextKey) this.#addBase64('key', bytes, span.keyStart, span.keyLength)
     if (!isTextValue) this.#addBase64('value', bytes, span.valueStart, span.valueLength)
-    if (decodedValue === undefined) return
+    if (key !== undefined) this.#addDecoded(DECODED_KEY, key)
+    if (value !== undefined) this.#addDecoded(DECODED_VALUE, value)
+  }
+
+  /** Adds a field to the object that the output ends with. */
+  #addDecoded(name: Buffer, { bytes, length }: GrowingBuffer): void {
+    const { output } = this
     output.length -= OBJECT_END.length
-    output.appendText(`,"decodedValue":${escapeJson(decodedValue)}}`)
+    output.append(name)
+    // JSON has already escaped the ASCII control characters, apart from DEL.
+    let plainEnd = 0
+    while (plainEnd < length && bytes[plainEnd]! < DELETE) plainEnd++
+    output.appendRange(bytes, 0, plainEnd)
+    if (plainEnd < length)
+      output.appendText(escapeJson(bytes.toString(undefined, plainEnd, length)))
+    output.append(OBJECT_END)
   }
 
   #appendHeaders(span: RecordSpan): void {

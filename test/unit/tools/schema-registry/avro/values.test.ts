@@ -1,9 +1,9 @@
 import { t } from '#tap'
 import { avro } from '../../../../../src/tools/schema-registry/avro/index.ts'
-import { parseJson, printJson } from '../../../../../src/util/json.ts'
+import { parseJson } from '../../../../../src/util/json.ts'
 
 const decode = (...args: Parameters<typeof avro.decode>): unknown =>
-  JSON.parse(printJson(avro.decode(...args)))
+  JSON.parse(avro.decode(...args).json)
 const jsonOf = (value: unknown) => parseJson(JSON.stringify(value))
 const sourceOf = (schema: unknown) => ({ schema: JSON.stringify(schema), references: [] })
 const record = (...fields: object[]) => sourceOf({ type: 'record', name: 'Row', fields })
