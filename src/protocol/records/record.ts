@@ -53,6 +53,8 @@ export interface RecordSpan {
   keyLength: number
   valueLength: number
   hasHeaders: boolean
+  /** The position of the number of headers. */
+  headersStart: number
   /** The total size of the key, the value and the headers. */
   contentBytes: number
 }
@@ -186,6 +188,7 @@ const emptySpan = (bytes: Buffer, batch: Buffer, at: number): RecordSpan => ({
   keyLength: -1,
   valueLength: -1,
   hasHeaders: false,
+  headersStart: 0,
   contentBytes: 0,
 })
 
@@ -200,6 +203,7 @@ function measureContent(reader: VarintReader, span: RecordSpan): boolean {
   const valueBytes = Math.max(0, span.valueLength)
   span.valueStart = valueBytes > 0 ? reader.position - valueBytes : -1
   span.contentBytes = keyBytes + valueBytes
+  span.headersStart = reader.position
   const count = reader.varint()
   span.hasHeaders = count > 0
   if (count < 0 || count > (reader.end - reader.position) / 2) return false

@@ -99,8 +99,8 @@ export class TopicRecords {
     const range = { ...bounds, from: Math.max(query.from ?? 0, first?.offset ?? logStartOffset) }
     const times = testedRange({ fromMs: fromTime, untilMs: untilTime })
     let left = max
-    await new PartitionScan(brokers, range, { isolation, times }).read((...at) => {
-      visit(partition, ...at)
+    await new PartitionScan(brokers, range, { isolation, times }).read((batch, at, record) => {
+      visit(partition, batch, at, record)
       return --left > 0
     })
   }

@@ -43,8 +43,17 @@ const MAX_WAIT_MS = 500
 /** The approximate size of a record's objects, in addition to its content. */
 export const RECORD_OVERHEAD_BYTES = 400
 
-/** Called for each record and its batch, in offset order. Return false to stop, or `pause` to pause now. */
-export type Visit = (batch: Buffer, at: number, record: LogRecord) => boolean | 'pause'
+/**
+ * Called for each record and its batch, in offset order. Return false to stop, or `pause` to pause now.
+ *
+ * @param isSkipped whether `skips` has already handled the record. Such a call only lets the visitor stop
+ */
+export type Visit = (
+  batch: Buffer,
+  at: number,
+  record: LogRecord,
+  isSkipped?: boolean,
+) => boolean | 'pause'
 /** Awaited between fetches and within large responses, for back-pressure. */
 export type Pause = () => Promise<void>
 
@@ -113,19 +122,22 @@ export class PartitionScan {
   async read(visit: Visit, pause?: Pause): Promise<boolean> {
     const budget = new WorkBudget(BYTES_PER_SLICE)
     let visited = 0
+    let isSkipped = false
     const { skips } = this.options
     // A skipped record counts as work, and one after which a pause is due is visited.
     const skipsUntilPause: SkipRecord = (span) => {
+      if (!skips!(span)) return false
       const cost = span.contentBytes + RECORD_OVERHEAD_BYTES
-      const isPauseDue = (visited + 1) % RECORDS_PER_PAUSE === 0 || cost >= budget.remaining
-      if (isPauseDue || !skips!(span)) return false
+      isSkipped = (visited + 1) % RECORDS_PER_PAUSE === 0 || cost >= budget.remaining
+      if (isSkipped) return false
       visited++
       void budget.spend(cost)
       return true
     }
     for await (const fetched of this.responses()) {
       for (const [batch, at, record] of fetched.records(skips && skipsUntilPause)) {
-        const next = visit(batch, at, record)
+        const next = visit(batch, at, record, isSkipped)
+        isSkipped = false
         if (!next) {
           this.lastEpoch = fetched.leaderEpoch
           return false

@@ -1,10 +1,15 @@
-import { type RecordSpan, spanRecord } from '../../../protocol/records/record.ts'
+import type { RecordSpan } from '../../../protocol/records/record.ts'
+import { VarintReader } from '../../../protocol/records/varint.ts'
 import type { TopicPartition } from '../../../protocol/topic-partition.ts'
 import type { GrowingBuffer } from '../../../util/growing-buffer.ts'
+import { isUtf8Range } from '../../schema-registry/decoding/utf8.ts'
 import type { RecordData } from './record-filter.ts'
 
 const EMPTY = Buffer.alloc(0)
 const NULL_LENGTH = -1
+const COMMA = Buffer.from(',')
+const EQUALS = Buffer.from('=')
+const NULL = Buffer.from('NULL')
 
 /** A key or a value, as a range of a buffer. */
 class Part {
@@ -28,11 +33,39 @@ export class FormattedRecord {
   readonly key = new Part()
   readonly value = new Part()
   #origin: RecordSpan | RecordData | undefined
+  readonly #reader = new VarintReader(EMPTY)
 
-  get headers(): RecordData['headers'] {
+  /** Appends `name=value` for each header, with commas between them. */
+  appendHeaders(output: GrowingBuffer): void {
     const origin = this.#origin!
-    if ('headers' in origin) return origin.headers
-    return origin.hasHeaders ? spanRecord(origin).headers : []
+    if (!('headers' in origin)) {
+      this.#appendSpanHeaders(origin, output)
+      return
+    }
+    for (const [i, { key, value }] of origin.headers.entries()) {
+      output.appendText(`${i === 0 ? '' : ','}${key}=`)
+      output.append(value ?? NULL)
+    }
+  }
+
+  #appendSpanHeaders({ bytes, headersStart, end }: RecordSpan, output: GrowingBuffer): void {
+    const reader = this.#reader
+    reader.reset(bytes, headersStart, end)
+    const count = reader.varint()
+    for (let i = 0; i < count; i++) {
+      if (i > 0) output.append(COMMA)
+      const nameEnd = reader.varint() + reader.position
+      // A name is text, in which invalid bytes are replaced.
+      if (isUtf8Range(bytes, reader.position, nameEnd))
+        output.appendRange(bytes, reader.position, nameEnd)
+      else output.appendText(bytes.toString(undefined, reader.position, nameEnd))
+      output.append(EQUALS)
+      reader.position = nameEnd
+      const length = reader.varint()
+      if (length < 0) output.append(NULL)
+      else output.appendRange(bytes, reader.position, reader.position + length)
+      reader.skip(Math.max(0, length))
+    }
   }
 
   of(place: TopicPartition & { offset: number; timestampMs: number }, data: RecordData): this {
@@ -80,13 +113,9 @@ const TOKENS: Readonly<Record<string, Token>> = {
   },
   k: ({ key }, output, display) => appendPart(key, output, display),
   K: ({ key }, output) => output.appendInteger(key.length),
-  h: ({ headers }, output, display) => {
+  h: (record, output, display) => {
     const start = output.length
-    for (const [i, { key, value }] of headers.entries()) {
-      output.appendText(`${i === 0 ? '' : ','}${key}=`)
-      if (value === null) output.appendText('NULL')
-      else output.append(value)
-    }
+    record.appendHeaders(output)
     if (display === undefined) return
     const shown = display(output.bytes.subarray(start, output.length))
     output.length = start

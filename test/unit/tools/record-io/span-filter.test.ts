@@ -35,7 +35,7 @@ interface Sample {
 function spanOf(value: Buffer): RecordSpan {
   const place = { bytes: value, batch: value, at: 0, start: 0, end: 0, offset: 0, timestamp: 0 }
   const content = { keyStart: -1, keyLength: -1, valueStart: 0, valueLength: value.length }
-  return { ...place, ...content, hasHeaders: false, contentBytes: value.length }
+  return { ...place, ...content, hasHeaders: false, headersStart: 0, contentBytes: value.length }
 }
 
 /** Compares a field with one of its own values, or with a constant. */

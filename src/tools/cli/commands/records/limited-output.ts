@@ -63,7 +63,8 @@ export class LimitedOutput {
     const skips: SkipRecord | undefined = skipper
       ? (span) => !this.isFull && (skipper(span) || printSpan?.(span) === true)
       : printSpan
-    const visit: Visit = (batch, at, record) => {
+    const visit: Visit = (batch, at, record, isSkipped) => {
+      if (isSkipped) return true
       // Looking for one more match could scan the whole topic, so any unread record counts.
       this.isTruncated ||= this.isFull
       if (this.isTruncated) return false
@@ -101,22 +102,25 @@ export class LimitedOutput {
       bytes = 0
     }
     const printSpan = this.#spanPrinter(position)
+    const isStepFull = (): boolean =>
+      bytes >= STEP_BYTES || this.#spanCount + this.#pending.length >= STEP_RECORDS
+    // The span that fills a step is yielded, although it has been printed.
     const skips: SkipRecord | undefined =
       printSpan &&
       ((span) => {
-        const endsStep =
-          bytes + span.contentBytes >= STEP_BYTES || this.#spanCount + 1 >= STEP_RECORDS
-        if (endsStep || !printSpan(span)) return false
+        if (!printSpan(span)) return false
         nextOffset = span.offset + 1
         bytes += span.contentBytes
-        return true
+        return !isStepFull()
       })
     try {
       for (const [batch, at, record] of records.records(skips)) {
-        this.#pending.push(storedModel(position, batch, at, record))
-        nextOffset = record.offset + 1
-        bytes += contentBytes(record)
-        if (bytes < STEP_BYTES && this.#spanCount + this.#pending.length < STEP_RECORDS) continue
+        if (!isStepFull()) {
+          this.#pending.push(storedModel(position, batch, at, record))
+          nextOffset = record.offset + 1
+          bytes += contentBytes(record)
+        }
+        if (!isStepFull()) continue
         await finishStep()
         if (this.isFull || !mayContinue()) return
       }

@@ -61,12 +61,12 @@ class PartitionCursor {
     let [foundBytes, pendingBytes] = [0, 0]
     const from = this.#nextOffset
     this.#nextOffset = range.to
-    const visit: Visit = (batch, at, record) => {
+    const visit: Visit = (batch, at, record, isSkipped) => {
       if (foundBytes >= maxBytes / 2 || found.length >= maxRecords) {
         this.#nextOffset = record.offset
         return false
       }
-      if (!selector.mayMatch(record)) return true
+      if (isSkipped || !selector.mayMatch(record)) return true
       pending.push(storedModel(range, batch, at, record))
       pendingBytes += heldBytes(contentBytes(record))
       return foundBytes + pendingBytes < maxBytes || 'pause'
