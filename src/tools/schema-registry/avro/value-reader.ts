@@ -32,7 +32,7 @@ export class ValueReader extends BinaryReader {
     this.valueCount = 0
     this.namesLength = 0
     this.#depth = 0
-    this.maps.reset()
+    this.maps.top = 0
   }
 
   /** Starts a file's row, whose end is unknown. Its skipped values count too. */

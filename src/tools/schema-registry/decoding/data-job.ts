@@ -2,11 +2,11 @@ import { heapLimitBytes } from '../../../env/process/heap.ts'
 import { requireHeapForJson } from '../../../env/process/json-memory.ts'
 import type { Job } from '../../../env/threads/executor.ts'
 import { isUtf8 } from '../../../env/values.ts'
-import { type Json, parseJson, printJson } from '../../../util/json.ts'
+import { parseJson } from '../../../util/json.ts'
 import type { AvroForm, SchemaSource } from '../format.ts'
 import type { SchemaType } from '../model.ts'
 import { JsonOutput } from './json-output.ts'
-import { type JsonText, valueTypes } from './typed-json.ts'
+import type { JsonText } from './typed-json.ts'
 
 /** The schema of a consumer, which can differ from that of the data. */
 export interface ReaderSchema {
@@ -53,9 +53,6 @@ interface Decoder {
   resolve(work: DataWork, data: Buffer, reader: ReaderSchema): DecodedJson
 }
 
-const printed = (value: Json, { withTypes }: DataWork): DecodedJson =>
-  withTypes ? { json: printJson(value), types: valueTypes(value) } : { json: printJson(value) }
-
 /** Each decoder is loaded on first use. */
 const DECODERS: Readonly<Record<SchemaType, (work: DataWork) => Promise<Decoder>>> = {
   AVRO: async ({ withTypes }) => {
@@ -86,15 +83,16 @@ const DECODERS: Readonly<Record<SchemaType, (work: DataWork) => Promise<Decoder>
       },
     }
   },
-  PROTOBUF: async () => {
+  PROTOBUF: async ({ withTypes }) => {
     const { protobuf } = await import('../protobuf/index.ts')
+    const output = new JsonOutput(withTypes)
     const decodeAs = (
       work: DataWork,
       path: readonly number[],
       bytes: Buffer,
       isLenient = false,
     ): DecodedJson => {
-      const text = printed(protobuf.decode(work.source, path, bytes, isLenient), work)
+      const text = protobuf.decode(work.source, path, bytes, isLenient, output)
       if (path.length <= 1 && !path[0]) return text
       return { ...text, message: protobuf.messageName(work.source, path) }
     }

@@ -1,7 +1,7 @@
 import { type ByteRange, type JsonOutput, Literal, ZERO } from './json-output.ts'
 
 export const COMMA = 0x2c
-const COLON = 0x3a
+export const COLON = 0x3a
 const NINE = 0x39
 export const ARRAY_START = 0x5b
 export const ARRAY_END = 0x5d
@@ -13,9 +13,10 @@ const MAX_COMPARED_ENTRIES = 48
 
 /** Writes the entries of maps, which can be nested. The last value of a repeated key replaces the first. */
 export class MapWriter {
-  /** The start and the end of each key of the open maps. Only the first `#top` are valid. */
+  /** The start and the end of each key of the open maps. */
   readonly #positions: number[] = []
-  #top = 0
+  /** The number of valid positions. After an error, the caller restores it to discard the open maps. */
+  top = 0
   /** The part of `#positions` for the map that was closed last. */
   #closedBase = 0
   #closedTop = 0
@@ -26,33 +27,28 @@ export class MapWriter {
     this.sortsIndexes = sortsIndexes
   }
 
-  /** Discards the maps that an error has left open. */
-  reset(): void {
-    this.#top = 0
-  }
-
   /** @returns the argument for {@link startKey} and {@link close} */
   open(output: JsonOutput): number {
     output.byte(OBJECT_START)
-    return this.#top
+    return this.top
   }
 
   startKey(output: JsonOutput, base: number): void {
-    if (this.#top > base) output.byte(COMMA)
-    this.#positions[this.#top++] = output.length
+    if (this.top > base) output.byte(COMMA)
+    this.#positions[this.top++] = output.length
   }
 
   endKey(output: JsonOutput): void {
-    this.#positions[this.#top++] = output.length
+    this.#positions[this.top++] = output.length
     output.byte(COLON)
   }
 
   close(output: JsonOutput, base: number): void {
-    if (this.#top - base > 2 && !this.#isFinal(output.bytes, base)) this.#rewrite(output, base)
+    if (this.top - base > 2 && !this.#isFinal(output.bytes, base)) this.#rewrite(output, base)
     output.byte(OBJECT_END)
     this.#closedBase = base
-    this.#closedTop = this.#top
-    this.#top = base
+    this.#closedTop = this.top
+    this.top = base
   }
 
   /** The number of keys of the map that was closed last. */
@@ -72,8 +68,8 @@ export class MapWriter {
 
   /** Tests whether the entries certainly need no change. */
   #isFinal(bytes: Buffer, base: number): boolean {
-    if (this.#top - base > 2 * MAX_COMPARED_ENTRIES) return false
-    for (let i = base; i < this.#top; i += 2) {
+    if (this.top - base > 2 * MAX_COMPARED_ENTRIES) return false
+    for (let i = base; i < this.top; i += 2) {
       const first = bytes[this.#positions[i]! + 1]!
       if (this.sortsIndexes && first >= ZERO && first <= NINE) return false
       for (let other = base; other < i; other += 2) {
@@ -99,7 +95,7 @@ export class MapWriter {
   #rewrite(output: JsonOutput, base: number): void {
     const positions = this.#positions
     const byKey = new Map<string, number>()
-    for (let i = base; i < this.#top; i += 2) byKey.set(this.#keyAt(output, i), i)
+    for (let i = base; i < this.top; i += 2) byKey.set(this.#keyAt(output, i), i)
     const kept = this.sortsIndexes ? Object.values(Object.fromEntries(byKey)) : [...byKey.values()]
     if (kept.every((index, n) => index === base + 2 * n)) return
     const parts: (ByteRange | Literal)[] = []
@@ -108,14 +104,14 @@ export class MapWriter {
     let at = start
     for (const index of kept) {
       const from = positions[index]!
-      const to = index + 2 < this.#top ? positions[index + 2]! - 1 : output.length
+      const to = index + 2 < this.top ? positions[index + 2]! - 1 : output.length
       if (parts.length > 0) parts.push(SEPARATOR)
       parts.push([from, to])
       moved.push(at, at + positions[index + 1]! - from)
       at += to - from + SEPARATOR.length
     }
     output.rewrite(start, parts)
-    this.#top = base
-    for (const position of moved) positions[this.#top++] = position
+    this.top = base
+    for (const position of moved) positions[this.top++] = position
   }
 }

@@ -1,16 +1,6 @@
 /** JSON that retains the schema types of its values, so that filters need not infer them from text. */
 import { NANOS_PER_DAY, NANOS_PER_MS } from '../../../util/iso-8601.ts'
-import {
-  buildJson,
-  isArray,
-  isObject,
-  type Json,
-  type JsonBuilder,
-  JsonNumber,
-  printJson,
-  quoted,
-} from '../../../util/json.ts'
-import { shortestFloat } from './numbers.ts'
+import { buildJson, type Json, type JsonBuilder, JsonNumber, quoted } from '../../../util/json.ts'
 
 /** Avro's logical types for dates and times, whose values are numbers. */
 export type TemporalType =
@@ -63,7 +53,7 @@ export class NamedBranch extends Map<string, Json> {}
 export class AliasedObject extends Map<string, Json> {
   readonly aliases: FieldAliases
 
-  constructor(members: Iterable<readonly [string, Json]> | undefined, aliases: FieldAliases) {
+  constructor(members: Iterable<readonly [string, Json]>, aliases: FieldAliases) {
     super(members)
     this.aliases = aliases
   }
@@ -71,38 +61,6 @@ export class AliasedObject extends Map<string, Json> {
 
 export const withoutBranchName = (json: Json): Json =>
   json instanceof NamedBranch ? [...json.values()][0]! : json
-
-/** Returns a string for an integer beyond 2^53, which many JSON parsers would round. */
-export function integerJson(value: bigint | number, type: ValueType = 'number'): Json {
-  const text = String(value)
-  return new TypedScalar(type, Number.isSafeInteger(Number(value)) ? new JsonNumber(text) : text)
-}
-
-/** Returns the shortest decimal that identifies the value, or a string for NaN and the infinities. */
-export function floatJson(value: number, type: 'float' | 'double'): Json {
-  if (!Number.isFinite(value)) return new TypedScalar('number', String(value))
-  if (Object.is(value, -0)) return new JsonNumber('-0.0')
-  return new JsonNumber(String(type === 'float' ? shortestFloat(value) : value))
-}
-
-/** Returns the types of the values in `printJson(root)`. */
-export function valueTypes(root: Json): ValueTypes {
-  const types = new Map<number, ValueType | 'branch' | FieldAliases>()
-  const visit = (json: Json, start: number): number => {
-    if (json instanceof TypedScalar) types.set(start, json.type)
-    if (json instanceof NamedBranch) types.set(start, 'branch')
-    if (json instanceof AliasedObject) types.set(start, json.aliases)
-    if (!isArray(json) && !isObject(json)) return start + printJson(json).length
-    let end = start
-    for (const [key, member] of json.entries()) {
-      // A bracket or comma precedes each member, and a colon follows its key.
-      end = visit(member, end + 1 + (typeof key === 'string' ? printJson(key).length + 1 : 0))
-    }
-    return Math.max(end, start + 1) + 1
-  }
-  visit(root, 0)
-  return types
-}
 
 /** Parses a text and restores the types of its values. @throws JsonError */
 export const parseTypedJson = (text: string, types: ValueTypes | undefined): Json =>

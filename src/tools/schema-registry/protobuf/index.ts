@@ -1,24 +1,20 @@
 import { ScalarType, toBinary } from '@bufbuild/protobuf'
-import {
-  FileDescriptorProtoSchema,
-  hasCustomJsonRepresentation,
-  isWrapperDesc,
-} from '@bufbuild/protobuf/wkt'
-import { type Json, printJson } from '../../../util/json.ts'
-import { valueTypes } from '../decoding/typed-json.ts'
+import { FileDescriptorProtoSchema, isWrapperDesc } from '@bufbuild/protobuf/wkt'
+import type { Json } from '../../../util/json.ts'
+import { JsonOutput } from '../decoding/json-output.ts'
+import type { JsonText } from '../decoding/typed-json.ts'
 import type { ExplainWork, RangeDecoder } from '../format.ts'
 import { compareFiles, type Difference, localName } from './compare.ts'
+import { recordDecoder } from './decoder.ts'
 import { encodeRecord, findMessage } from './encode.ts'
 import { explainFiles } from './explain.ts'
 import { load, type Source } from './load.ts'
 import { indexesOf, messageAt, splitPayload } from './message-indexes.ts'
 import { parse } from './parse.ts'
 import { printFile } from './print/index.ts'
-import { aliasesOf, decodeField, decodeRecord } from './records.ts'
 import { sortFile, withoutExtensions } from './sort.ts'
 import { newSourceDetails } from './source-details.ts'
 import { validateMessage } from './wire-check.ts'
-import { WireReader } from './wire-reader.ts'
 
 /** The Protobuf `SchemaFormat`, plus record encoding and decoding. */
 export const protobuf = {
@@ -53,15 +49,19 @@ export const protobuf = {
    *
    * @param indexes the message indexes from that prefix
    * @param isLenient whether a value of another type is an unknown field, as it is for a consumer
-   * @throws Error if the bytes are malformed
+   * @throws Error if the bytes are malformed or exceed a limit
    */
-  decode(source: Source, indexes: readonly number[], bytes: Buffer, isLenient = false): Json {
+  decode(
+    source: Source,
+    indexes: readonly number[],
+    bytes: Buffer,
+    isLenient = false,
+    output = new JsonOutput(),
+  ): JsonText {
     const schema = load(source)
-    return decodeRecord(
-      { registry: schema.registry, isLenient },
-      messageAt(schema, indexes),
-      new WireReader(bytes),
-    )
+    const reading = { registry: schema.registry, isLenient }
+    recordDecoder(reading, messageAt(schema, indexes)).decode(bytes, 0, bytes.length, output)
+    return output.result()
   },
 
   /** Returns the message indexes of a payload, and the bytes of its message; see `splitPayload`. */
@@ -83,29 +83,16 @@ export const protobuf = {
     return namesake?.file === file ? indexesOf(load(reader), namesake) : indexes
   },
 
-  /** Decodes only the first message of the schema. Returns undefined if it has no such field. */
-  rangeDecoder(source: Source, [fieldName]: readonly string[]): RangeDecoder | undefined {
+  /** Decodes only the first message of the schema, whose indexes are a single zero. */
+  rangeDecoder(source: Source, names: readonly string[]): RangeDecoder | undefined {
     const schema = load(source)
     const [desc] = schema.file.messages
-    if (desc === undefined || hasCustomJsonRepresentation(desc)) return undefined
-    const name = aliasesOf(desc).get(fieldName ?? '') ?? fieldName
-    const field = desc.fields.find((each) => each.name === name)
-    if (fieldName !== undefined && field === undefined) return undefined
+    if (desc === undefined) return undefined
+    const { depth, decode } = recordDecoder(schema, desc, names)
     return {
-      depth: field ? 1 : 0,
-      decode: (bytes, start, end, output) => {
-        if (start === end || bytes[start] !== 0) return false
-        const reader = new WireReader(bytes, start + 1, end)
-        const value = field
-          ? decodeField(schema, field, reader)
-          : decodeRecord(schema, desc, reader)
-        if (value === undefined) return false
-        const json = printJson(value)
-        output.truncate(0)
-        output.appendText(json)
-        if (field) for (const [offset, type] of valueTypes(value)) output.note(type, offset)
-        return !field || json.length === output.length
-      },
+      depth,
+      decode: (bytes, start, end, output) =>
+        start < end && bytes[start] === 0 && decode(bytes, start + 1, end, output),
     }
   },
 

@@ -1,8 +1,8 @@
 import { WireType } from '@bufbuild/protobuf/wire'
 import { isUtf8Range } from '../decoding/utf8.ts'
 
-/** A varint below this value is exact as a `number`. */
-const MAX_NUMBER_SCALE = 2 ** 49
+/** Eight bytes of a varint hold every safe integer. */
+const MAX_NUMBER_SCALE = 2 ** 56
 const MAX_TAG = 2 ** 32 - 1
 /** The default recursion limit of Protobuf parsers. */
 export const MAX_DEPTH = 100
@@ -15,9 +15,9 @@ export class WireReader {
   /** The field number of the last tag. */
   number = 0
   wireType: WireType = WireType.Varint
-  readonly bytes: Buffer
+  bytes: Buffer
   position
-  readonly end
+  end
 
   constructor(bytes: Buffer, position = 0, end = bytes.length) {
     this.bytes = bytes
@@ -41,12 +41,19 @@ export class WireReader {
 
   /** Reads an unsigned varint. It is a bigint only if it is long, because BigInt arithmetic is slow. */
   varint(): number | bigint {
-    const first = this.position
-    let value = 0
-    for (let scale = 1; scale < MAX_NUMBER_SCALE; scale *= 0x80) {
+    const byte = this.bytes[this.advance(1)]!
+    return byte < 0x80 ? byte : this.#longerVarint(byte)
+  }
+
+  #longerVarint(firstByte: number): number | bigint {
+    const first = this.position - 1
+    let value = firstByte & 0x7f
+    for (let scale = 0x80; scale < MAX_NUMBER_SCALE; scale *= 0x80) {
       const byte = this.bytes[this.advance(1)]!
       value += (byte & 0x7f) * scale
-      if (byte < 0x80) return value
+      if (byte >= 0x80) continue
+      if (value > Number.MAX_SAFE_INTEGER) break
+      return value
     }
     this.position = first
     let long = 0n
@@ -69,10 +76,13 @@ export class WireReader {
     return this.advance(Number(this.varint()))
   }
 
-  /** Returns a reader of a length-delimited value. */
-  delimited(): WireReader {
+  /** Limits the reader to a length-delimited value. @returns the previous end, which the caller restores */
+  enter(): number {
+    const { end } = this
     const start = this.skipDelimited()
-    return new WireReader(this.bytes, start, this.position)
+    this.end = this.position
+    this.position = start
+    return end
   }
 
   /** Passes a string. @returns whether it is valid UTF-8 */
@@ -87,18 +97,18 @@ export class WireReader {
     else if (wireType === WireType.Bit64) this.advance(8)
     else if (wireType === WireType.Bit32) this.advance(4)
     else if (wireType === WireType.LengthDelimited) this.skipDelimited()
-    else if (wireType === WireType.StartGroup) this.group(depth)
+    else if (wireType === WireType.StartGroup) this.skipGroup(depth)
     else throw new Error('unmatched end-group tag')
   }
 
-  /** Returns a reader of the fields of the group that the last tag has started. */
-  group(depth = 0): WireReader {
+  /** Passes the group that the last tag has started. @returns the end of its fields */
+  skipGroup(depth = 0): number {
     if (depth >= MAX_DEPTH)
       throw new Error(`the record is nested more than ${MAX_DEPTH} levels deep`)
     const { number, position: start } = this
     for (let end = start; this.nextTag(); end = this.position) {
       if (this.wireType !== WireType.EndGroup) this.skip(this.wireType, depth + 1)
-      else if (this.number === number) return new WireReader(this.bytes, start, end)
+      else if (this.number === number) return end
       else throw new Error('invalid end group tag')
     }
     throw new Error('premature EOF')
@@ -110,10 +120,5 @@ export class WireReader {
     if (start + length > this.end) throw new Error('premature EOF')
     this.position = start + length
     return start
-  }
-
-  /** The bytes that are left, as a view. */
-  get rest(): Buffer {
-    return this.bytes.subarray(this.position, this.end)
   }
 }

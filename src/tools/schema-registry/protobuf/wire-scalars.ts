@@ -1,32 +1,63 @@
-import { ScalarType } from '@bufbuild/protobuf'
-import type { Json } from '../../../util/json.ts'
-import { floatJson, integerJson, TypedScalar } from '../decoding/typed-json.ts'
-import { WireReader } from './wire-reader.ts'
+import { type DescEnum, ScalarType } from '@bufbuild/protobuf'
+import { type JsonOutput, Literal } from '../decoding/json-output.ts'
+import type { WireReader } from './wire-reader.ts'
 
-/** The encoding of the zero value of every scalar type. */
-const ZEROS = Buffer.alloc(8)
+/** Writes the reader's next value. A string or bytes extend to the reader's end. */
+export type WriteScalar = (reader: WireReader, output: JsonOutput) => void
 
-export const zeroReader = (): WireReader => new WireReader(ZEROS)
-
-/** Reads a scalar. Unsafe 64-bit integers become strings, and bytes become Base64. */
-export function readScalar(type: ScalarType, reader: WireReader): Json {
-  const { bytes } = reader
+/** Unsafe 64-bit integers become strings, and bytes become Base64. */
+export function scalarWriter(type: ScalarType): WriteScalar {
   switch (type) {
     case ScalarType.STRING:
-    case ScalarType.BYTES: {
-      const start = reader.skipDelimited()
-      const encoding = type === ScalarType.BYTES ? 'base64' : undefined
-      return new TypedScalar('string', bytes.toString(encoding, start, reader.position))
-    }
+      return (reader, output) => {
+        output.note('string')
+        writeString(reader, output)
+      }
+    case ScalarType.BYTES:
+      return (reader, output) => {
+        output.note('string')
+        output.ascii(`"${reader.bytes.toString('base64', reader.position, reader.end)}"`)
+        reader.position = reader.end
+      }
     case ScalarType.BOOL:
-      return reader.varint() > 0
+      return (reader, output) => output.boolean(reader.varint() > 0)
     case ScalarType.FLOAT:
-      return floatJson(bytes.readFloatLE(reader.advance(4)), 'float')
+      return (reader, output) => output.float(reader.bytes.readFloatLE(reader.advance(4)), 'float')
     case ScalarType.DOUBLE:
-      return floatJson(bytes.readDoubleLE(reader.advance(8)), 'double')
+      return (reader, output) =>
+        output.float(reader.bytes.readDoubleLE(reader.advance(8)), 'double')
     default:
-      return integerJson(readInteger(type, reader))
+      return (reader, output) => output.integer(readInteger(type, reader))
   }
+}
+
+/** Writes a string, a boolean or an integer as a string without a type. */
+export function quotedWriter(type: ScalarType): WriteScalar {
+  if (type === ScalarType.STRING) return writeString
+  if (type === ScalarType.BOOL)
+    return (reader, output) => output.ascii(reader.varint() > 0 ? '"true"' : '"false"')
+  return (reader, output) => output.ascii(`"${readInteger(type, reader)}"`)
+}
+
+/** Writes a number that the enum lacks as that number. */
+export function enumWriter({ values, value: byNumber }: DescEnum): WriteScalar {
+  const symbols = new Map(
+    values.map(({ number }) => [number, new Literal(JSON.stringify(byNumber[number]!.name))]),
+  )
+  return (reader, output) => {
+    const number = reader.int32()
+    const symbol = symbols.get(number)
+    if (symbol === undefined) output.integer(number)
+    else {
+      output.note('enum')
+      output.literal(symbol)
+    }
+  }
+}
+
+function writeString(reader: WireReader, output: JsonOutput): void {
+  output.string(reader.bytes, reader.position, reader.end)
+  reader.position = reader.end
 }
 
 function readInteger(type: ScalarType, reader: WireReader): number | bigint {
@@ -34,11 +65,20 @@ function readInteger(type: ScalarType, reader: WireReader): number | bigint {
   switch (type) {
     case ScalarType.INT32:
       return reader.int32()
+    case ScalarType.INT64: {
+      const value = reader.varint()
+      return typeof value === 'number' ? value : BigInt.asIntN(64, value)
+    }
     case ScalarType.UINT32:
       return reader.int32() >>> 0
     case ScalarType.SINT32: {
       const value = reader.int32()
       return (value >>> 1) ^ -(value & 1)
+    }
+    case ScalarType.SINT64: {
+      const value = reader.varint()
+      if (typeof value === 'number') return value % 2 === 0 ? value / 2 : -(value + 1) / 2
+      return (value >> 1n) ^ -(value & 1n)
     }
     case ScalarType.FIXED32:
       return bytes.readUInt32LE(reader.advance(4))
@@ -48,14 +88,6 @@ function readInteger(type: ScalarType, reader: WireReader): number | bigint {
       return bytes.readBigUInt64LE(reader.advance(8))
     case ScalarType.SFIXED64:
       return bytes.readBigInt64LE(reader.advance(8))
-    case ScalarType.SINT64: {
-      const value = BigInt(reader.varint())
-      return (value >> 1n) ^ -(value & 1n)
-    }
-    case ScalarType.INT64: {
-      const value = reader.varint()
-      return typeof value === 'number' ? value : BigInt.asIntN(64, value)
-    }
     default:
       return reader.varint()
   }

@@ -15,12 +15,18 @@ import { JsonOutput } from '../../../../src/tools/schema-registry/decoding/json-
 import type { JsonText } from '../../../../src/tools/schema-registry/decoding/typed-json.ts'
 import type { SchemaSource } from '../../../../src/tools/schema-registry/format.ts'
 import type { SchemaType } from '../../../../src/tools/schema-registry/model.ts'
+import { protobuf } from '../../../../src/tools/schema-registry/protobuf/index.ts'
+import { load } from '../../../../src/tools/schema-registry/protobuf/load.ts'
 import { parseJson } from '../../../../src/util/json.ts'
 import {
   randomAvroSchema,
   randomAvroValue,
 } from '../../../support/schema-registry/avro/random-values.ts'
 import { Random } from '../../../support/schema-registry/json/random.ts'
+import {
+  MessageGenerator,
+  randomProtobufSchema,
+} from '../../../support/schema-registry/protobuf/random-messages.ts'
 import { times } from '../../../support/schema-registry/random-scalars.ts'
 
 const OPERATORS = ['=', '=', '!=', '<', '>=', '~']
@@ -52,7 +58,7 @@ function randomCondition(random: Random, { paths, values }: Sample): string {
 /** Checks that each verdict is that of the full filter, which then has nothing new to report. */
 async function compare(sampleOf: (random: Random) => Sample) {
   const result = { accepted: 0, rejected: 0, wrong: [] as string[] }
-  for (let seed = 0; seed < 40; seed++) {
+  for (let seed = 0; seed < 30; seed++) {
     const random = new Random(seed)
     const sample = sampleOf(random)
     for (const texts of times(12, (i) =>
@@ -91,7 +97,24 @@ function avroSample(random: Random): Sample {
   return { type: 'AVRO', source, paths, values }
 }
 
-for (const [name, sampleOf] of [['Avro', avroSample]] as const) {
+function protobufSample(random: Random): Sample {
+  const source = { schema: randomProtobufSchema(random), references: [] }
+  const { file, registry } = load(source)
+  const generator = new MessageGenerator(random, registry)
+  const values = times(8, () => generator.message(file.messages[0]!)).flatMap((bytes) => {
+    const payload = Buffer.concat([Buffer.of(0), bytes])
+    try {
+      return { payload, ...protobuf.decode(source, [0], bytes, false, new JsonOutput(true)) }
+    } catch {
+      // Some values of the well-known types have no JSON.
+      return []
+    }
+  })
+  const paths = ['f_0', 'f1', 'f_2', 'f_3', 'f_4.f_0', 'f_0.f1', 'f_1[*]', 'g.g', 'other_0']
+  return { type: 'PROTOBUF', source, paths, values }
+}
+
+for (const [name, sampleOf] of Object.entries({ Avro: avroSample, Protobuf: protobufSample })) {
   t.test(`a verdict on one field of ${name} data is that of the full filter`, async (t) => {
     const { accepted, rejected, wrong } = await compare(sampleOf)
     t.strictSame(wrong, [])

@@ -6,7 +6,6 @@ import type { SchemaType } from '../../../../src/tools/schema-registry/model.ts'
 import { protobuf } from '../../../../src/tools/schema-registry/protobuf/index.ts'
 import { payloadJob } from '../../../../src/tools/schema-registry/validation/jobs.ts'
 import { TopicQueues } from '../../../../src/tools/schema-registry/validation/topic-queues.ts'
-import { printJson } from '../../../../src/util/json.ts'
 
 const source = (schema: string) => ({ schema, references: [] })
 const formats = new Formats(inlineExecutor)
@@ -83,7 +82,7 @@ t.test('Protobuf keeps the last field of a oneof, and merges the parts of a mess
   const schema =
     'syntax = "proto3"; message M { oneof o { int32 a = 1; int32 b = 2; } M m = 3; int32 c = 4; }'
   const decode = (hex: string) =>
-    printJson(protobuf.decode({ schema, references: [] }, [0], Buffer.from(hex, 'hex')))
+    protobuf.decode({ schema, references: [] }, [0], Buffer.from(hex, 'hex')).json
   t.equal(decode('08011002'), '{"b":2,"c":0}')
   t.equal(decode('1a0208011a022005'), '{"m":{"a":1,"c":5},"c":0}')
   t.end()

@@ -1,9 +1,9 @@
 import { t } from '#tap'
 import { protobuf } from '../../../../../src/tools/schema-registry/protobuf/index.ts'
-import { parseJson, printJson } from '../../../../../src/util/json.ts'
+import { parseJson } from '../../../../../src/util/json.ts'
 
 const decodeWith = (...args: Parameters<typeof protobuf.decode>): unknown =>
-  JSON.parse(printJson(protobuf.decode(...args)))
+  JSON.parse(protobuf.decode(...args).json)
 const source = {
   schema: `syntax = "proto3"; import "google/protobuf/timestamp.proto"; import "google/protobuf/any.proto";
     message A {
@@ -111,7 +111,7 @@ t.test(
       '{"any":{"type_url":"type.googleapis.com/shop.Book","value":"CgFh"}}',
       '{"any":{"@type":"x/google.protobuf.Struct","value":{"value":1}}}',
     ]) {
-      t.equal(printJson(protobuf.decode(parcels, [0], encode(json))), json)
+      t.equal(protobuf.decode(parcels, [0], encode(json)).json, json)
     }
     const invalid: [string, RegExp][] = [
       ['{"any":{"@type":"x/Book"}}', /does not define or import x\/Book.*type_url/],

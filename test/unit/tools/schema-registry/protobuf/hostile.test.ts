@@ -5,7 +5,6 @@ import {
 } from '@bufbuild/protobuf/wkt'
 import { t } from '#tap'
 import { protobuf } from '../../../../../src/tools/schema-registry/protobuf/index.ts'
-import { printJson } from '../../../../../src/util/json.ts'
 
 const DEPTH = 10_000
 const MANY = 50_000
@@ -81,5 +80,5 @@ t.test("JavaScript's built-in property names are ordinary names", async (t) => {
   const schema = `${P3} message __proto__ { int32 __proto__ = 1; string constructor = 2; map<string, int32> m = 3; }`
   const record = Buffer.from('0805120161' + '1a0d0a095f5f70726f746f5f5f1007', 'hex')
   const decoded = protobuf.decode({ schema, references: [] }, [0], record)
-  t.equal(printJson(decoded), '{"__proto__":5,"constructor":"a","m":{"__proto__":7}}')
+  t.equal(decoded.json, '{"__proto__":5,"constructor":"a","m":{"__proto__":7}}')
 })
