@@ -57,7 +57,7 @@ export class GrowingBuffer {
     return larger
   }
 
-  append(source: Buffer): void {
+  append(source: Uint8Array): void {
     const { length } = source
     const bytes = this.reserve(length)
     if (length >= MIN_WHOLE_COPY) bytes.set(source, this.length)

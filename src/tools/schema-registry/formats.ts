@@ -29,7 +29,12 @@ const dataJob: Job<DataWork, { readonly texts: readonly DecodedText[] }> = {
 }
 const valueJob: Job<ValueWork, EncodedValues> = {
   name: 'schema-values',
-  extraMs: ({ values }) => timeForBytes(values.reduce((sum, { length }) => sum + length, 0)),
+  extraMs: ({ values }) =>
+    timeForBytes(
+      ArrayBuffer.isView(values)
+        ? values.length
+        : values.reduce((sum, { length }) => sum + length, 0),
+    ),
   run: async (work) => (await import('./thread-jobs.ts')).valueJob.run(work),
 }
 const payloadJob: Job<PayloadWork, { readonly problems: readonly PayloadProblem[] }> = {
@@ -145,13 +150,13 @@ export class Formats {
   }
 
   /**
-   * @param values JSON texts, in the form that {@link decode} returns
+   * @param values JSON texts, in the form that {@link decode} returns, or their lines
    * @param message the name of a Protobuf message (default: the first message)
    */
   encode(
     type: SchemaType,
     source: SchemaSource,
-    values: readonly string[],
+    values: ValueWork['values'],
     message?: string,
   ): Promise<EncodedValues> {
     return this.run(valueJob, { type, source, values, message })

@@ -1,12 +1,12 @@
 import { GrowingBuffer } from '../../../util/growing-buffer.ts'
 import { parseJson } from '../../../util/json.ts'
+import { DECLINED, JsonScanner, removeSpaces } from '../../../util/json-scanner.ts'
 import type { LineChunk } from '../../../util/text.ts'
 import { EventBlock } from '../read/event-block.ts'
 import { EventConverter, pathNamesOf } from '../read/events.ts'
 import type { RowOptions } from '../read/row-options.ts'
 import { EXACT_JSON } from '../values/exact-records.ts'
 import { isBlankLine, parseItem, placeOf } from './json-lines.ts'
-import { DECLINED, JsonScanner, removeSpaces } from './json-scanner.ts'
 import type { JsonItem } from './json-splitter.ts'
 
 const LINE_FEED = 0x0a

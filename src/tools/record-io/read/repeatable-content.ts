@@ -1,4 +1,3 @@
-import { rechunk } from '../../../protocol/records/codec.ts'
 import { crc32c } from '../../../protocol/records/crc32c.ts'
 
 const BLOCK_BYTES = 256 * 1024
@@ -37,13 +36,15 @@ export function repeatable(read: Read): Read {
   }
 }
 
-/** Yields blocks of a fixed size, and then an empty one. */
+/** Yields blocks of a fixed size, and then a shorter one. */
 async function* blocksOf(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Buffer> {
-  yield* rechunk(buffersOf(chunks), BLOCK_BYTES)
-  yield Buffer.alloc(0)
-}
-
-async function* buffersOf(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Buffer> {
-  for await (const { buffer, byteOffset, length } of chunks)
-    yield Buffer.from(buffer, byteOffset, length)
+  let rest: Buffer = Buffer.alloc(0)
+  for await (const { buffer, byteOffset, length } of chunks) {
+    // The chunks of a file are multiples of a block, and need no copy.
+    const chunk = Buffer.from(buffer, byteOffset, length)
+    rest = rest.length === 0 ? chunk : Buffer.concat([rest, chunk])
+    for (; rest.length >= BLOCK_BYTES; rest = rest.subarray(BLOCK_BYTES))
+      yield rest.subarray(0, BLOCK_BYTES)
+  }
+  yield rest
 }

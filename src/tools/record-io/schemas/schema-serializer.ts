@@ -1,9 +1,10 @@
 import { requireNoWriteRule } from '../../schema-registry/contracts.ts'
 import { framed } from '../../schema-registry/decoding/framing.ts'
-import type { EncodedValues } from '../../schema-registry/decoding/value-job.ts'
+import type { ValueWork } from '../../schema-registry/decoding/value-job.ts'
 import type { SchemaSource } from '../../schema-registry/format.ts'
 import type { Formats } from '../../schema-registry/formats.ts'
 import type { SchemaContent, SubjectSchema } from '../../schema-registry/model.ts'
+import type { JoinedValues } from '../read/event-block.ts'
 
 /** Limits on the values in one worker job, which must finish within its timeout. */
 const MAX_JOB_VALUES = 2000
@@ -42,7 +43,8 @@ export class MismatchError extends TypeError {}
 export type WriterSchema = Pick<SubjectSchema, 'id' | 'schemaType'> &
   Partial<Pick<SubjectSchema, 'subject' | 'ruleSet'>>
 
-type Payloads = Pick<EncodedValues, 'data' | 'ends'>
+/** JSON texts, each of which ends with LF. */
+type JsonLines = JoinedValues
 
 /** Serializes JSON text with a schema, as Confluent's serializers do. Numbers stay exact. */
 export class SchemaSerializer<Schema extends WriterSchema = SubjectSchema> {
@@ -86,14 +88,14 @@ export class SchemaSerializer<Schema extends WriterSchema = SubjectSchema> {
 
   /** Like {@link serialize}, but returns groups of concatenated payloads, without the schema id. */
   async encode(
-    texts: readonly string[],
+    texts: readonly string[] | JsonLines,
     onWarning?: (index: number, message: string) => void,
-  ): Promise<Payloads[]> {
+  ): Promise<JoinedValues[]> {
     const { formats, schema, source, message } = this
-    const groups: Payloads[] = []
+    const groups: JoinedValues[] = []
     let count = 0
     do {
-      const job = texts.slice(count, jobEnd(texts, count))
+      const job = nextJob(texts, count)
       const { data, ends, warnings, problem } = await formats.encode(
         schema.schemaType,
         source,
@@ -107,15 +109,27 @@ export class SchemaSerializer<Schema extends WriterSchema = SubjectSchema> {
       }
       groups.push({ data, ends })
       count += ends.length
-    } while (count < texts.length)
+    } while (count < ('ends' in texts ? texts.ends : texts).length)
     return groups
   }
 }
 
-function jobEnd(texts: readonly string[], start: number): number {
-  const max = Math.min(texts.length, start + MAX_JOB_VALUES)
-  let end = start
-  for (let length = 0; end < max && length < MAX_JOB_CHARACTERS; end++) length += texts[end]!.length
+/** Returns the values of a job, given the first. */
+function nextJob(texts: readonly string[] | JsonLines, first: number): ValueWork['values'] {
+  if (!('ends' in texts))
+    return texts.slice(
+      first,
+      jobEnd(first, texts.length, (index) => texts[index]!.length),
+    )
+  const startOf = (index: number): number => (index === 0 ? 0 : texts.ends[index - 1]!)
+  const end = jobEnd(first, texts.ends.length, (index) => startOf(index + 1) - startOf(index))
+  return texts.data.subarray(startOf(first), startOf(end))
+}
+
+function jobEnd(first: number, count: number, lengthOf: (index: number) => number): number {
+  const max = Math.min(count, first + MAX_JOB_VALUES)
+  let end = first
+  for (let length = 0; end < max && length < MAX_JOB_CHARACTERS; end++) length += lengthOf(end)
   return end
 }
 

@@ -1,4 +1,5 @@
 import { isUtf8 } from '../../../env/values.ts'
+import { GrowingBuffer } from '../../../util/growing-buffer.ts'
 import { framed } from '../../schema-registry/decoding/framing.ts'
 import { EventBlock } from '../read/event-block.ts'
 import {
@@ -39,9 +40,12 @@ export function serializedSource(
     const cells = new RowConverter(
       await schemaFields(schema.schemaType, serializer.source, message),
     )
+    // New buffers for each block would cause a full garbage collection every few megabytes.
+    const slots = Array.from({ length: CHUNKS_AHEAD + 1 }, () => new BlockSlot(serializer, cells))
+    let blockCount = 0
     const serialize = (chunk: SourceChunk): Promise<SourceChunk> =>
       chunk instanceof EventBlock
-        ? serializeBlock(chunk.copy(), serializer, cells)
+        ? slots[blockCount++ % slots.length]!.serialize(chunk)
         : serializeRecords(chunk, serializer, cells, keepsBytes)
     yield* mapAhead(chunksOf(source), serialize, readsAhead ? CHUNKS_AHEAD : 0)
   })
@@ -76,25 +80,35 @@ async function serializeRecords(
   })
 }
 
-/** The values of a block are always JSON, so none is a tombstone or keeps its bytes. */
-async function serializeBlock(
-  block: EventBlock,
-  serializer: Serializer,
-  rows: RowConverter,
-): Promise<EventBlock> {
-  const { records, cellsOf } = block
-  const texts = records
-    .rows()
-    .map((row) =>
-      cellsOf ? rows.convert(records.placeOf(row)!, cellsOf(row)) : records.valueTextOf(row),
+/** Serializes one block at a time. Its values are always JSON, so none is a tombstone or keeps its bytes. */
+class BlockSlot {
+  readonly #input = new EventBlock()
+  readonly #lines = new GrowingBuffer()
+  readonly #output = new EventBlock()
+  private readonly serializer: Serializer
+  private readonly rows: RowConverter
+
+  constructor(serializer: Serializer, rows: RowConverter) {
+    this.serializer = serializer
+    this.rows = rows
+  }
+
+  /** Copies the block immediately. The next call overwrites the result. */
+  async serialize(block: EventBlock): Promise<EventBlock> {
+    const { serializer, rows } = this
+    this.#input.copyFrom(block)
+    const { records, cellsOf } = this.#input
+    const texts = cellsOf
+      ? records.rows().map((row) => rows.convert(records.placeOf(row)!, cellsOf(row)))
+      : block.valueLines(this.#lines)
+    const warnings = [...block.warnings]
+    const groups = await withPlaces(records.placeOf, warnings, (onWarning) =>
+      serializer.encode(texts, onWarning),
     )
-  const warnings = [...block.warnings]
-  const groups = await withPlaces(records.placeOf, warnings, (onWarning) =>
-    serializer.encode(texts, onWarning),
-  )
-  const serialized = block.withValues(framed(serializer.schema.id, Buffer.alloc(0)), groups)
-  serialized.warnings = warnings
-  return serialized
+    this.#output.copyWithValues(this.#input, framed(serializer.schema.id, Buffer.alloc(0)), groups)
+    this.#output.warnings = warnings
+    return this.#output
+  }
 }
 
 /** Adds the place of a value to the warnings and errors of its serialization. @throws MismatchError */

@@ -181,12 +181,12 @@ export class PackedRecords {
     return reader.position + Math.max(0, length)
   }
 
-  /** Decodes a record's value as UTF-8. */
-  valueTextOf(row: number): string {
+  /** Appends the bytes of a value that is not null. */
+  appendValueTo(target: GrowingBuffer, row: number): void {
     const reader = this.#readerOf(row)
     reader.skip(Math.max(0, reader.varint()))
     const length = reader.varint()
-    return reader.buffer.toString(undefined, reader.position, reader.position + length)
+    target.appendRange(reader.buffer, reader.position, reader.position + length)
   }
 
   /** Returns the size of a record's key and value, without their lengths. */

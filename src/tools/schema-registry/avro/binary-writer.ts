@@ -1,14 +1,20 @@
+import { RangeCopier } from '../../../util/growing-buffer.ts'
+
 const INITIAL_BYTES = 256
 /** A varint carries seven bits per byte. */
 const MAX_LONG_BYTES = 10
-/** Up to this length, copying ASCII in a loop is faster than a call to Node's encoder. */
-const MAX_SHORT_LENGTH = 64
 
 /** Writes the primitives of Avro's binary encoding. The methods return true, for chains of conditions. */
 export class BinaryWriter {
   /** The number of bytes written. Lowering it discards the last ones. */
   length = 0
   #buffer = Buffer.allocUnsafe(INITIAL_BYTES)
+  readonly #copier = new RangeCopier()
+
+  /** The memory, which is valid up to {@link length}. */
+  get buffer(): Buffer {
+    return this.#buffer
+  }
 
   get bytes(): Buffer {
     return this.#buffer.subarray(0, this.length)
@@ -43,23 +49,13 @@ export class BinaryWriter {
 
   /** Returns false for an unpaired surrogate, which UTF-8 cannot represent. */
   string(text: string): boolean {
-    if (text.length <= MAX_SHORT_LENGTH && this.#ascii(text)) return true
     return text.isWellFormed() && this.sized(Buffer.from(text))
   }
 
-  /** Writes nothing and returns false, unless the text is ASCII. */
-  #ascii(text: string): boolean {
-    const start = this.length
-    this.long(text.length)
-    const buffer = this.#reserve(text.length)
-    let bits = 0
-    for (let i = 0; i < text.length; i++) {
-      const code = text.charCodeAt(i)
-      bits |= code
-      buffer[this.length + i] = code
-    }
-    this.length = bits < 0x80 ? this.length + text.length : start
-    return bits < 0x80
+  sizedRange(bytes: Buffer, start: number, end: number): true {
+    this.long(end - start)
+    this.length = this.#copier.copy(bytes, start, end, this.#reserve(end - start), this.length)
+    return true
   }
 
   sized(bytes: Buffer): true {

@@ -2,7 +2,7 @@
 import { isObject, type Json, type JsonObject, parseJson } from '../../../util/json.ts'
 import { type JsonOutput, Literal, QUOTE } from '../decoding/json-output.ts'
 import { OBJECT_END } from '../decoding/map-writer.ts'
-import { scalarBranch } from './encode.ts'
+import { scalarBranchFinder } from './encode.ts'
 import { logicalTypeOf } from './logical-values.ts'
 import type { JsonForm, Write } from './scalar-decoders.ts'
 import type { Schema, UnionSchema } from './schema.ts'
@@ -46,8 +46,9 @@ export const isNeverNamed = (union: UnionSchema, branch: Schema): boolean =>
 /** Returns a boolean if the answer is the same for all values of the branch. */
 function nameRule(union: UnionSchema, branch: Schema): boolean | NameTest {
   const others = union.branches.filter((each) => each !== branch && each.type !== 'null')
+  const scalarBranch = scalarBranchFinder(union)
   const isAmbiguous = (value: Json): boolean => {
-    if (!isObject(value)) return others.length > 0 && scalarBranch(union, value) !== branch
+    if (!isObject(value)) return others.length > 0 && scalarBranch(value) !== branch
     const namesBranch = namedBranch(union, value) !== undefined
     return namesBranch || others.some((each) => acceptsKeys(each, value))
   }

@@ -1,15 +1,17 @@
+import type { GrowingBuffer } from '../../../util/growing-buffer.ts'
 import type { Json } from '../../../util/json.ts'
+import type { JsonIndex } from '../../../util/json-index.ts'
 import { JsonOutput } from '../decoding/json-output.ts'
 import type { JsonText } from '../decoding/typed-json.ts'
 import type { AvroForm, ExplainWork, RangeDecoder, Warn } from '../format.ts'
 import { compareSchemas, type Mismatch } from './compare.ts'
 import { decoderOf, selectionOf, writeValue } from './decoder.ts'
-import { encodeValue } from './encode.ts'
+import { Encoder, encodeValue } from './encode.ts'
 import { explainSchemas } from './explain.ts'
 import { logicalTypeOf } from './logical-values.ts'
 import { normaliseSchema } from './normalise.ts'
 import { SchemaParser } from './parse.ts'
-import { fromPayload, toPayload } from './payload.ts'
+import { fromPayload, payloadStart, toPayload } from './payload.ts'
 import { printSchema } from './print.ts'
 import { AmbiguousField } from './resolution.ts'
 import { resolveValue } from './resolve.ts'
@@ -121,6 +123,16 @@ export const avro = {
   encode(source: Source, value: Json, warn?: Warn, isAvroJson = false): Buffer {
     const schema = parseOnce(source)
     return toPayload(schema, encodeValue(schema, value, warn, isAvroJson))
+  },
+
+  /** Like {@link encode}, for many values. The function appends each payload to a buffer. */
+  encoder(source: Source, warn: Warn, isAvroJson = false) {
+    const schema = parseOnce(source)
+    const encoder = new Encoder(schema, isAvroJson)
+    return (value: JsonIndex, output: GrowingBuffer): void => {
+      const { buffer, length } = encoder.encode(value, warn)
+      output.appendRange(buffer, payloadStart(schema, buffer), length)
+    }
   },
 }
 

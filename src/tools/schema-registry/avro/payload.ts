@@ -5,8 +5,11 @@
 import { sizeOfVarint, writeVarint } from '../../../protocol/records/varint.ts'
 import type { Schema } from './schema.ts'
 
-export const toPayload = ({ type }: Schema, binary: Buffer): Buffer =>
-  type === 'bytes' ? binary.subarray(binary.findIndex((byte) => byte < 0x80) + 1) : binary
+export const payloadStart = ({ type }: Schema, binary: Buffer): number =>
+  type === 'bytes' ? binary.findIndex((byte) => byte < 0x80) + 1 : 0
+
+export const toPayload = (schema: Schema, binary: Buffer): Buffer =>
+  schema.type === 'bytes' ? binary.subarray(payloadStart(schema, binary)) : binary
 
 export function fromPayload({ type }: Schema, payload: Buffer): Buffer {
   if (type !== 'bytes') return payload

@@ -1,6 +1,9 @@
 import { requireHeapForJson } from '../../../env/process/json-memory.ts'
 import type { Job } from '../../../env/threads/executor.ts'
+import { GrowingBuffer } from '../../../util/growing-buffer.ts'
 import { type Json, JsonError, parseJson } from '../../../util/json.ts'
+import { JsonIndex } from '../../../util/json-index.ts'
+import { JsonScanner } from '../../../util/json-scanner.ts'
 import type { AvroForm, SchemaSource, Warn } from '../format.ts'
 import type { SchemaType } from '../model.ts'
 
@@ -8,8 +11,11 @@ import type { SchemaType } from '../model.ts'
 export interface ValueWork extends Pick<AvroForm, 'isAvroJson'> {
   readonly type: SchemaType
   readonly source: SchemaSource
-  /** JSON texts, in the form that decoding produces. */
-  readonly values: readonly string[]
+  /**
+   * JSON texts, in the form that decoding produces. A buffer has checked JSON as `printJson` writes it, with LF after
+   * each value.
+   */
+  readonly values: readonly string[] | Buffer
   /** The name of a Protobuf message (default: the first message). */
   readonly message?: string | undefined
 }
@@ -25,35 +31,102 @@ export interface EncodedValues {
   readonly problem?: string
 }
 
-/** @returns the payload that follows the schema id */
-type Encode = (value: Json, text: string) => Uint8Array
+/** The methods append the payload that follows the schema id. */
+interface ValueEncoder {
+  fromText(text: string, output: GrowingBuffer): void
+  fromLine(bytes: Buffer, start: number, end: number, output: GrowingBuffer): void
+}
 
+const LINE_FEED = 0x0a
 /** The limit on numbers is Jackson's, which Confluent's Java clients use. */
 const JSON_OPTIONS = { rejectDuplicateKeys: true, maxNumberLength: 1000 }
 
+function parse(text: string): Json {
+  requireHeapForJson(text)
+  return parseJson(text, JSON_OPTIONS)
+}
+
+function treeEncoder(encode: (value: Json, text: string) => Uint8Array): ValueEncoder {
+  const fromText: ValueEncoder['fromText'] = (text, output) =>
+    output.append(encode(parse(text), text))
+  return {
+    fromText,
+    fromLine: (bytes, start, end, output) =>
+      fromText(bytes.toString(undefined, start, end), output),
+  }
+}
+
+/** Parses only a text that the scanner declines, to report its error or to normalize it. */
+function indexEncoder(encode: (value: JsonIndex, output: GrowingBuffer) => void): ValueEncoder {
+  const scanner = new JsonScanner()
+  const index = new JsonIndex()
+  const utf8 = new GrowingBuffer()
+  const fromText: ValueEncoder['fromText'] = (text, output) => {
+    requireHeapForJson(text)
+    utf8.appendText(text)
+    const bytes = utf8.take()
+    // UTF-8 cannot represent an unpaired surrogate.
+    const isScanned = text.isWellFormed() && scanner.scan(bytes)
+    if (isScanned) index.load(bytes, 0, bytes.length)
+    if (!isScanned || index.longestToken > JSON_OPTIONS.maxNumberLength)
+      index.loadValue(parse(text))
+    encode(index, output)
+  }
+  const fromLine: ValueEncoder['fromLine'] = (bytes, start, end, output) => {
+    const mayExceedLimits = end - start > JSON_OPTIONS.maxNumberLength
+    if (mayExceedLimits) fromText(bytes.toString(undefined, start, end), output)
+    else encode(index.load(bytes, start, end), output)
+  }
+  return { fromText, fromLine }
+}
+
 /** Each encoder is loaded on first use. */
-const ENCODERS: Readonly<Record<SchemaType, (work: ValueWork, warn: Warn) => Promise<Encode>>> = {
+const ENCODERS: Readonly<
+  Record<SchemaType, (work: ValueWork, warn: Warn) => Promise<ValueEncoder>>
+> = {
   AVRO: async ({ source, isAvroJson }, warn) => {
     const { avro } = await import('../avro/index.ts')
-    return (value) => avro.encode(source, value, warn, isAvroJson)
+    return indexEncoder(avro.encoder(source, warn, isAvroJson))
   },
   JSON: async ({ source }) => {
     const validator = (await import('../json/index.ts')).json.validator(source)
-    return (value, text) => {
+    return treeEncoder((value, text) => {
       validator.validate(value, text.length)
       return Buffer.from(text)
-    }
+    })
   },
   PROTOBUF: async ({ source, message }) => {
     const { protobuf } = await import('../protobuf/index.ts')
-    return protobuf.encoder(source, message)
+    return treeEncoder(protobuf.encoder(source, message))
   },
+}
+
+/** Adds the end of each payload to a list, so that it is complete up to a failure. */
+function encodeAll(
+  values: ValueWork['values'],
+  encoder: ValueEncoder,
+  output: GrowingBuffer,
+  ends: number[],
+): void {
+  if (!ArrayBuffer.isView(values)) {
+    for (const text of values) {
+      encoder.fromText(text, output)
+      ends.push(output.length)
+    }
+    return
+  }
+  for (let start = 0; start < values.length;) {
+    const end = values.indexOf(LINE_FEED, start)
+    encoder.fromLine(values, start, end, output)
+    ends.push(output.length)
+    start = end + 1
+  }
 }
 
 export const valueJob: Job<ValueWork, EncodedValues> = {
   name: 'schema-values',
   run: async (work) => {
-    const written: Uint8Array[] = []
+    const output = new GrowingBuffer()
     const ends: number[] = []
     const warnings: EncodedValues['warnings'][number][] = []
     const warn: Warn = (kind, message) => {
@@ -61,22 +134,11 @@ export const valueJob: Job<ValueWork, EncodedValues> = {
         warnings.push({ kind, index: ends.length, message })
     }
     try {
-      const encode = await ENCODERS[work.type](work, warn)
-      for (const text of work.values) {
-        requireHeapForJson(text)
-        const payload = encode(parseJson(text, JSON_OPTIONS), text)
-        written.push(payload)
-        ends.push((ends.at(-1) ?? 0) + payload.length)
-      }
+      encodeAll(work.values, await ENCODERS[work.type](work, warn), output, ends)
     } catch (error) {
       const prefix = error instanceof JsonError ? 'invalid JSON: ' : ''
-      return {
-        data: Buffer.concat(written),
-        ends,
-        warnings,
-        problem: prefix + (error as Error).message,
-      }
+      return { data: output.take(), ends, warnings, problem: prefix + (error as Error).message }
     }
-    return { data: Buffer.concat(written), ends, warnings }
+    return { data: output.take(), ends, warnings }
   },
 }

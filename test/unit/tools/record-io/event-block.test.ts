@@ -258,16 +258,18 @@ const orderFile = fc
     return fileOf(texts[type], `a.${type}`, { ...options, rows: 'events' })
   })
 
-function withSchema(source: RecordSource): RecordSource {
-  const day = { name: 'day', type: { type: 'int', logicalType: 'date' } }
-  const fields = [{ name: 'k', type: 'string' }, { name: 't', type: 'long' }, day]
-  const schema = JSON.stringify({ type: 'record', name: 'Order', fields })
-  const serializer = new SchemaSerializer(
+const serializerOf = (schema: string) =>
+  new SchemaSerializer(
     { encode: async (type, source, values) => valueJob.run({ type, source, values }) },
     { id: 7, schemaType: 'AVRO' },
     { schema, references: [] },
   )
-  return serializedSource(source, serializer)
+
+function withSchema(source: RecordSource): RecordSource {
+  const day = { name: 'day', type: { type: 'int', logicalType: 'date' } }
+  const fields = [{ name: 'k', type: 'string' }, { name: 't', type: 'long' }, day]
+  const schema = JSON.stringify({ type: 'record', name: 'Order', fields })
+  return serializedSource(source, serializerOf(schema))
 }
 
 t.test(
@@ -283,14 +285,25 @@ t.test(
   },
 )
 
+t.test('a schema names the line of an invalid event in a later job of its block', async (t) => {
+  const serializer = serializerOf('"int"')
+  const file = (last: string) =>
+    fileOf(`${'1\n'.repeat(4500)}${last}\n`, 'a.jsonl', { rows: 'events' })
+  const rows = await rowsOf(packed(serializedSource(file('2'), serializer)))
+  t.strictSame([rows.length, rows.at(-1)!.value!.toString('hex')], [4501, '000000000704'])
+  await t.rejects(rowsOf(packed(serializedSource(file('"x"'), serializer))), {
+    message: /^line 4501: the event: "x" does not match/,
+  })
+})
+
 t.test('a schema keeps the keys and lines of blocks that it has read ahead', async (t) => {
-  const count = 4000
+  const count = 10_000
   const lines = Array.from({ length: count }, (_, i) => `{"k":"${i}","t":${NOW_MS},"day":1}\n`)
   const source = withSchema(fileOf(lines.join(''), 'a.jsonl', { keyField: 'k' }))
   const areBlocks = (await Array.fromAsync(chunksOf(source))).map(
     (each) => each instanceof EventBlock,
   )
-  t.strictSame(areBlocks, [true, true, true])
+  t.strictSame(areBlocks, Array(6).fill(true))
   const rows = (await rowsOf(packed(source))).map(({ at, index, key }) => `${at} ${index} ${key}`)
   t.equal(rows.join(), lines.map((_, i) => `line ${i + 1}: the event ${i} ${i}`).join())
 })

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict'
 import * as fc from 'fast-check'
 import { t } from '#tap'
-import { JsonScanner, removeSpaces } from '../../../../src/tools/record-io/json/json-scanner.ts'
-import { EXACT_JSON } from '../../../../src/tools/record-io/values/exact-records.ts'
-import { textOf } from '../../../../src/tools/record-io/values/operand.ts'
-import { isObject, parseJson, printJson } from '../../../../src/util/json.ts'
+import { EXACT_JSON } from '../../../src/tools/record-io/values/exact-records.ts'
+import { textOf } from '../../../src/tools/record-io/values/operand.ts'
+import { isObject, parseJson, printJson } from '../../../src/util/json.ts'
+import { JsonScanner, removeSpaces } from '../../../src/util/json-scanner.ts'
 
 const SCALARS = [
   ...'0 -0 12 -1.5 1.50 1e5 1E-2 0.000001 0.0000001 123456789012345 9007199254740993'.split(' '),
