@@ -11,6 +11,7 @@ import type { Figures } from '../support/report.ts'
 import { outputOf, requireLines, run, time } from '../support/shell.ts'
 import { CLONE_ROW, measureClone } from './data/clone.ts'
 import { KCAT_READ_OPTIONS, KcatTasks } from './data/kcat.ts'
+import { measureRelayed } from './data/relayed.ts'
 import { measureSchemaTasks, prepareSchemaTopics } from './data/schemas.ts'
 
 const EVENTS = 1_000_000
@@ -105,6 +106,7 @@ async function measureSamsa(setup: Setup): Promise<Figures> {
   )
   return {
     ...(await setup.tasks.measure('samsa')),
+    ...(await measureRelayed(setup.build, setup, 'samsa')),
     ...figuresOf(seconds),
     ...(await measureSchemaTasks(setup.tasks, 'samsa')),
     ...clone,
@@ -148,6 +150,7 @@ async function measurePeers(setup: Setup): Promise<Figures> {
   })
   return {
     ...(await setup.tasks.measure('kcat')),
+    ...(await measureRelayed(setup.build, setup, 'kcat')),
     ...figures,
     ...(await measureSchemaTasks(setup.tasks, 'peer')),
     [CLONE_ROW]: exported,

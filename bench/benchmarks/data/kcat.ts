@@ -14,7 +14,7 @@ export const KCAT_READ_OPTIONS = '-q -X queued.min.messages=10000000 -X fetch.wa
 const KCAT_WRITE_OPTIONS = '-X enable.idempotence=true -X queue.buffering.max.messages=2000000'
 const HEADERS = '-H source=bench -H trace-id=4bf92f3577b34da6'
 
-type Tool = 'samsa' | 'kcat'
+export type Tool = 'samsa' | 'kcat'
 
 /** Shell commands that write all events to the topic `out`, or a line for each to the file `out`. */
 const TASKS: Readonly<Record<string, Readonly<Record<Tool, string>>>> = {
@@ -48,7 +48,7 @@ const TASKS: Readonly<Record<string, Readonly<Record<Tool, string>>>> = {
   },
 }
 
-interface Events {
+export interface Events {
   readonly count: number
   readonly path: (name: string) => string
 }
@@ -58,7 +58,7 @@ export class KcatTasks {
   private readonly port: number
   readonly events: Events
 
-  private constructor(build: Build, port: number, events: Events) {
+  constructor(build: Build, port: number, events: Events) {
     this.build = build
     this.port = port
     this.events = events

@@ -3,6 +3,7 @@ import { ErrorCode } from '../../../protocol/errors.ts'
 import { incrementSequence, maxTimestamp } from '../../../protocol/records/batch.ts'
 import { buildBatchOf } from '../../../protocol/records/builder.ts'
 import { CompressionType } from '../../../protocol/records/index.ts'
+import type { BufferPool } from '../../../util/buffer-pool.ts'
 import type { BatchFailure } from './batch-failure.ts'
 import { PackedList } from './packed-records.ts'
 import { type BatchRows, batchesOf, type PartitionRows } from './partitioning.ts'
@@ -35,6 +36,8 @@ export interface QueuedBatch extends BatchRows {
   isAhead: boolean
 }
 
+const isCompressed = ({ records, rows }: PartitionRows): boolean => records.compressed.has(rows[0]!)
+
 /** The batches of a partition that have not been acknowledged, in order. */
 export class PartitionQueue {
   batches: QueuedBatch[] = []
@@ -45,10 +48,12 @@ export class PartitionQueue {
   #stateTimeMs = Number.NEGATIVE_INFINITY
   readonly partition: number
   readonly producer: Producer | undefined
+  private readonly pool: BufferPool
 
-  constructor(partition: number, producer: Producer | undefined) {
+  constructor(partition: number, producer: Producer | undefined, pool: BufferPool) {
     this.partition = partition
     this.producer = producer
+    this.pool = pool
   }
 
   add(part: PartitionRows, maxBytes: number, timestamp: number, mayBeAppended = false): void {
@@ -92,16 +97,19 @@ export class PartitionQueue {
       transactional: producer.transactionalId !== undefined,
       baseSequence,
     }
-    const isCompressed = records.compressed.has(rows[0]!)
-    const compression = isCompressed ? CompressionType.GZIP : CompressionType.NONE
     const list = new PackedList(records, rows)
-    batch.bytes ??= buildBatchOf(list, { timestamp, compression, ...identity })
+    const input = { timestamp, ...identity }
+    batch.bytes ??= isCompressed(batch)
+      ? buildBatchOf(list, { ...input, compression: CompressionType.GZIP })
+      : buildBatchOf(list, input, (size) => this.pool.allocate(size))
     return batch
   }
 
   /** Removes the first batch. */
   acknowledge(): void {
-    this.#stateTimeMs = maxTimestamp(this.batches.shift()!.bytes!, 0)
+    const batch = this.batches.shift()!
+    this.#stateTimeMs = maxTimestamp(batch.bytes!, 0)
+    if (!isCompressed(batch)) this.pool.release(batch.bytes!)
     this.#sentCount--
   }
 
