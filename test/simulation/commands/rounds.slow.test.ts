@@ -4,6 +4,7 @@
 import { t } from '#tap'
 import { ConfigResourceType } from '../../../src/metadata/config/resource.ts'
 import { CLOSE_CONNECTION } from '../../../src/network/handler.ts'
+import { ErrorCode } from '../../../src/protocol/errors.ts'
 import type { ProduceResponse } from '../../../src/protocol/schema/produce.ts'
 import { CommandCluster } from './cluster.ts'
 import { COMMAND_MACHINE, type CommandProcess, samsa } from './command-process.ts'
@@ -122,6 +123,37 @@ for (const [name, prepare] of Object.entries(WRITERS)) {
         t.match(await write(`--resume=${adviceOf(failed)}`), { exitCode: 0 })
         t.strictSame(await stored(topic), values(8000), `${answered} answered, ${applied} applied`)
       }
+    }),
+  )
+
+  t.test(`${name} rejects a request of the first attempt that arrives late`, (t) =>
+    CommandCluster.run(1, async (cluster) => {
+      const write = await prepare(cluster, values(2500))
+      const topic = await createTopic(cluster, 1)
+      let count = 0
+      let deliver: (() => unknown) | undefined
+      cluster.hooks.add((api, exchange, proceed) => {
+        if (api !== 'Produce' || ++count === 1) return undefined
+        const partitionData = batchesIn(exchange).map(({ index, records }) => {
+          return { index, records: Buffer.from(records!) }
+        })
+        const request = {
+          ...(exchange.request as object),
+          topicData: [{ name: 't', partitionData }],
+        }
+        deliver ??= () => proceed(request)
+        return CLOSE_CONNECTION
+      })
+      const resume = `--resume=${adviceOf(await write())}`
+      cluster.hooks.clear()
+      loseResponses(cluster, 0, 0)
+      const again = `--resume=${adviceOf(await write(resume))}`
+      cluster.hooks.clear()
+      t.match(await write(again), { exitCode: 0 })
+      const late = (await deliver!()) as ProduceResponse
+      t.equal(late.responses[0]!.partitionResponses[0]!.errorCode, ErrorCode.INVALID_PRODUCER_EPOCH)
+      t.match(await write(resume), { exitCode: 1, stderr: /already used this token/ })
+      t.strictSame(await stored(topic), values(2500))
     }),
   )
 

@@ -262,8 +262,8 @@ export class RecordImport {
 
   /** @throws KafkaError */
   async write(options: WriteOptions): Promise<void> {
-    const { brokers, topics, nowMs, producer, guard, source } = options
-    const { progress = this.progress(topics) } = options
+    const { brokers, topics, nowMs, guard, source, progress = this.progress(topics) } = options
+    const producer = progress.producer ?? options.producer
     this.#progress = progress
     const writers = new Map<string, TopicWriter>()
     for (const [name, { partitions, configs }] of topics) {

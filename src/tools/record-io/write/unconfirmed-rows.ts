@@ -12,7 +12,7 @@ import { describeProducers } from '../../cluster-client/describe-producers.ts'
 import { listOffset } from '../../cluster-client/list-offsets.ts'
 import { namedError } from '../../cluster-client/response-errors.ts'
 import { invalidTokenError, type ResumeAdvice, shortList } from './failure-report.ts'
-import type { QueuedBatch } from './partition-queue.ts'
+import type { Producer, QueuedBatch } from './partition-queue.ts'
 import type { PartitionRows } from './partitioning.ts'
 
 /** The start of a token with such rows: `u`, their description as compressed JSON, and `::`. */
@@ -21,7 +21,7 @@ const MAX_JSON_BYTES = 16 * 1024 * 1024
 
 /** The consecutive batches of a partition that may have been written. */
 export interface UnconfirmedRows extends TopicPartition {
-  readonly producerId: number
+  readonly producer: Producer | undefined
   /** The sequence number of the first row. */
   readonly sequence: number
   /** A lower bound on the timestamp that the first row has in the log. */
@@ -37,6 +37,8 @@ interface Extension {
   readonly unconfirmed: readonly UnconfirmedRows[]
   /** The steps of the batches that a leader has confirmed since. */
   readonly steps: readonly string[]
+  /** The next epoch of the earlier producer. It makes a leader reject an earlier request that arrives late. */
+  readonly successor?: Producer | undefined
 }
 
 /** Describes batches in the terms of their input. */
@@ -56,7 +58,7 @@ export function unconfirmedRows(
   return {
     topic,
     partition: first.partition,
-    producerId: first.queue.producer?.producerId ?? -1,
+    producer: first.queue.producer,
     sequence: first.baseSequence,
     timestamp: Math.min(
       first.records.timestampOf(first.rows[0]!) ?? first.timestamp,
@@ -74,7 +76,8 @@ export const withUnconfirmed = (token: string, unconfirmed: readonly Unconfirmed
   join({ unconfirmed, steps: [] }, token)
 
 function join(extension: Extension, base: string): string {
-  if (extension.unconfirmed.length + extension.steps.length === 0) return base
+  const { unconfirmed, steps, successor } = extension
+  if (unconfirmed.length + steps.length === 0 && successor === undefined) return base
   const json = Buffer.from(JSON.stringify(extension))
   return `u${compress(CompressionType.GZIP, json).toString('base64url')}::${base}`
 }
@@ -85,8 +88,7 @@ export function splitToken(token: string): Extension & { readonly base: string }
   if (prefix === undefined) return { base: token, unconfirmed: [], steps: [] }
   try {
     const json = decompress(CompressionType.GZIP, Buffer.from(data!, 'base64url'), MAX_JSON_BYTES)
-    const { unconfirmed, steps }: Extension = JSON.parse(json.toString())
-    return { base: token.slice(prefix.length), unconfirmed: [...unconfirmed], steps: [...steps] }
+    return { ...(JSON.parse(json.toString()) as Extension), base: token.slice(prefix.length) }
   } catch {
     throw invalidTokenError()
   }
@@ -105,15 +107,18 @@ export async function settleToken(
   const { base, unconfirmed, steps: earlier } = splitToken(token)
   const outcomes = await Promise.all(unconfirmed.map((rows) => writtenSteps(brokers, rows)))
   const steps = [...earlier, ...outcomes.filter((each) => typeof each !== 'string').flat()]
-  const settled = join({ unconfirmed: [], steps }, base)
   const reason = outcomes.find((each) => typeof each === 'string')
-  if (reason === undefined) return settled
+  if (reason === undefined) {
+    const producer = unconfirmed[0]?.producer
+    const successor = producer && { ...producer, producerEpoch: producer.producerEpoch + 1 }
+    return join({ unconfirmed: [], steps, successor }, base)
+  }
   const unknown = unconfirmed.filter((_, i) => typeof outcomes[i] === 'string')
   throw withAdvice(
     new TypeError(
       `cannot find out whether the last attempt has written the records for ${unconfirmedText(unknown)}, because ${reason}. Nothing more was written`,
     ),
-    `To write those records again, which can duplicate them, ${advise(settled)}`,
+    `To write those records again, which can duplicate them, ${advise(join({ unconfirmed: [], steps }, base))}`,
   )
 }
 
@@ -122,13 +127,16 @@ async function writtenSteps(brokers: Brokers, rows: UnconfirmedRows): Promise<st
   const producers = await describeProducers(brokers, rows)
   if (producers === undefined)
     return 'DescribeProducers is unsupported, or the Read permission on the topic is missing'
-  const state = producers.find(({ producerId }) => producerId === rows.producerId)
+  const { producerId, producerEpoch } = rows.producer!
+  const state = producers.find((each) => each.producerId === producerId)
   if (state === undefined) {
     // A leader also has no state before a producer's first batch.
     if (rows.sequence === 0 && !(await hasRecordSince(brokers, rows))) return []
     return 'the leader has no state of its producer, which expires after producer.id.expiration.ms'
   }
-  const nextSequence = incrementSequence(state.lastSequence, 1)
+  if (state.producerEpoch > producerEpoch) return 'a later attempt has already used this token'
+  const nextSequence =
+    state.producerEpoch === producerEpoch ? incrementSequence(state.lastSequence, 1) : 0
   const steps: string[] = []
   let sequence = rows.sequence
   for (const [count, step] of rows.batches) {

@@ -4,7 +4,7 @@ import {
   invalidTokenError,
   type ResumeAdvice,
 } from './failure-report.ts'
-import type { QueuedBatch } from './partition-queue.ts'
+import type { Producer, QueuedBatch } from './partition-queue.ts'
 import { type PartitionRows, placeOf } from './partitioning.ts'
 import {
   splitToken,
@@ -44,6 +44,8 @@ export interface Batch extends PartitionRows {
 export class WriteProgress {
   /** The number of acknowledged records, without those of earlier attempts. */
   written = 0
+  /** The producer with which the token requires the write to continue. */
+  readonly producer: Producer | undefined
   readonly #positions: Positions = new Map()
   /** The number of a file's records that {@link unwritten} has seen, by target partition. */
   readonly #seen = new Map<string, number>()
@@ -66,7 +68,8 @@ export class WriteProgress {
     this.input = input
     this.targets = targets
     if (token === undefined) return
-    const { base, steps } = splitToken(token)
+    const { base, steps, successor } = splitToken(token)
+    this.producer = successor
     for (const each of [base, ...steps]) this.#restore(each)
   }
 

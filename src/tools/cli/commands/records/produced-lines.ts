@@ -4,9 +4,10 @@ import { unknownPartitionError } from '../../../cluster-client/cluster-client.ts
 import { addFailureReport } from '../../../record-io/write/failure-report.ts'
 import { resumeCommand } from '../../../record-io/write/import-command.ts'
 import { PackedRecords } from '../../../record-io/write/packed-records.ts'
-import type { QueuedBatch } from '../../../record-io/write/partition-queue.ts'
+import type { Producer, QueuedBatch } from '../../../record-io/write/partition-queue.ts'
 import { Partitioner, type PartitionRows, roundsOf } from '../../../record-io/write/partitioning.ts'
 import {
+  splitToken,
   unconfirmedRows,
   unconfirmedText,
   withUnconfirmed,
@@ -21,6 +22,8 @@ export class ProducedLines {
   count = 0
   /** The start of the id of the topic that has the written lines. */
   topicId: string | undefined
+  /** The producer with which the token requires the write to continue. */
+  readonly producer: Producer | undefined
   /** The number of leading lines that are all written, and their checksum. */
   #prefix = 0
   #prefixChecksum = 0
@@ -58,6 +61,7 @@ export class ProducedLines {
     this.#ahead = ahead
     this.#partitions = partitions
     this.topicId = topicId
+    this.producer = splitToken(token).successor
     this.#expectedDigest = digest
   }
 

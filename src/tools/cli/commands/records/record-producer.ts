@@ -50,6 +50,8 @@ class ReportingProducer {
   readonly #watch: WriteWatch
   readonly #guard: Guard
   #writer: TopicWriter | undefined
+  /** The partition count, while windows follow each other without a pause. */
+  #partitions: number | undefined
   private readonly call: ProduceCall
   private readonly operations: KafkaOperations
   private readonly topic: string
@@ -79,7 +81,8 @@ class ReportingProducer {
     const { records } = window
     try {
       if (records.count > 0) {
-        const partitions = await this.#guard(() => this.#prepare())
+        const partitions = this.#partitions ?? (await this.#guard(() => this.#prepare()))
+        this.#partitions = records.isFull ? partitions : undefined
         await this.#writer!.write(written.rounds(window, partitions))
       }
     } catch (error) {
@@ -96,12 +99,16 @@ class ReportingProducer {
     const { call, topic: name, written, operations: kafka } = this
     const countPartitions = () => kafka.partitionCount(name, CREATION_TIMEOUT_MS)
     if (this.#writer !== undefined) return countPartitions()
-    const [isMissing, producer] = await Promise.all([this.#isTopicMissing(), kafka.newProducer()])
-    this.#createdTopic = isMissing
-    const partitions = await countPartitions()
-    written.topicId ??= shortId(kafka.brokers.knownTopicId(name))
+    const { brokers } = kafka
+    const [[found], producer] = await Promise.all([
+      brokers.withFailover(() => brokers.topics([name])),
+      written.producer ?? kafka.newProducer(),
+    ])
+    this.#createdTopic = found!.errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
+    const partitions = found!.partitions.length || (await countPartitions())
+    written.topicId ??= shortId(brokers.knownTopicId(name))
     this.#writer = new TopicWriter(
-      kafka.brokers,
+      brokers,
       { name },
       {
         producer,
@@ -136,12 +143,6 @@ class ReportingProducer {
     if (partitions.length === 0) return change
     if (partitions.length > MAX_LISTED) return `${change} (${partitions.length} partitions)`
     return `${change} (${partitions.map(rangeText).join('; ')})`
-  }
-
-  async #isTopicMissing(): Promise<boolean> {
-    const { brokers } = this.operations
-    const [found] = await brokers.withFailover(() => brokers.topics([this.topic]))
-    return found!.errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
   }
 }
 
