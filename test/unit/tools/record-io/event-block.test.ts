@@ -307,3 +307,22 @@ t.test('a schema keeps the keys and lines of blocks that it has read ahead', asy
   const rows = (await rowsOf(packed(source))).map(({ at, index, key }) => `${at} ${index} ${key}`)
   t.equal(rows.join(), lines.map((_, i) => `line ${i + 1}: the event ${i} ${i}`).join())
 })
+
+t.test('a quoted cell of TSV is in doubt only if its lines look like rows', async (t) => {
+  const read = (row: string) => rowsOf(packed(fileOf(`id\tname\n1\tx\n${row}\n`, 'a.tsv')))
+  t.equal(String((await read('2\t"y"'))[1]!.value), '{"id":"2","name":"y"}')
+  await t.rejects(read('2\t"y\n3\tz"'), { message: /^line 3: a quoted cell spans lines/ })
+})
+
+t.test('a schema rejects a binary value, but not the replacement character', async (t) => {
+  const read = (line: string) =>
+    rowsOf(
+      packed(
+        serializedSource(fileOf(line, 'a.jsonl', { rows: 'records' }), serializerOf('"string"')),
+      ),
+    )
+  t.equal((await read('{"value":"\\"\ufffd\\""}'))[0]!.value!.toString('hex'), '000000000706efbfbd')
+  await t.rejects(read('{"value":{"base64":"Iv8i"}}'), {
+    message: /value is binary data, not JSON/,
+  })
+})
