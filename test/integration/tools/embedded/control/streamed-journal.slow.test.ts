@@ -71,3 +71,18 @@ t.test('a reader can disconnect, and a timeout omits only large bodies', async (
   t.equal(saw.at(-2).response, null)
   t.strictSame(saw.at(-1).response.topics, [])
 })
+
+t.test('journal --json reports evicted entries, and not those beyond --num', async (t) => {
+  const control = await ControlFixture.start(t, { journal: { maxEntries: 3 } })
+  const client = control.fixture.client('shop')
+  for (let i = 0; i < 5; i++) await client.request('ApiVersions', 0, {})
+  const run = async (...options: string[]) => {
+    const notices: string[] = []
+    const notify = (notice: string) => notices.push(notice)
+    const args = ['--json', '--control', control.url.href, ...options]
+    const [line] = await runCommand('journal', args, {}, undefined, { notify })
+    return [JSON.parse(line!).entries.length, notices]
+  }
+  t.strictSame(await run(), [3, ['the journal is full and has evicted older entries']])
+  t.strictSame(await run('--num', '2'), [2, []])
+})
