@@ -12,7 +12,7 @@ import type { Decoder } from '../../schema-registry/avro/scalar-decoders.ts'
 import type { Schema } from '../../schema-registry/avro/schema.ts'
 import { MAX_DEPTH, MAX_VALUES, ValueReader } from '../../schema-registry/avro/value-reader.ts'
 import { JsonOutput } from '../../schema-registry/decoding/json-output.ts'
-import { typedBuilder } from '../../schema-registry/decoding/typed-json.ts'
+import { type JsonText, typedBuilder } from '../../schema-registry/decoding/typed-json.ts'
 import { DEFAULT_LIMITS, MIB, requireFileSize, requireRowValues } from './read-limits.ts'
 
 const MAGIC_BYTES = 4
@@ -40,11 +40,14 @@ export interface AvroValue {
   /** The 1-based position in the file. */
   readonly number: number
   /** Undefined if the row was not decoded. */
-  readonly json: Json | undefined
+  readonly text: JsonText | undefined
   /** The data that follows the schema id in a record. */
   readonly bytes: Buffer
   readonly schema: string
 }
+
+export const parseRow = ({ json, types }: JsonText): Json =>
+  buildJson(json, typedBuilder(types), JSON_OPTIONS)
 
 /**
  * Reads an Avro object container file, one block at a time.
@@ -128,11 +131,11 @@ class RowReader {
     let start = 0
     let size = 0
     for (let i = 0; i < count; i++) {
-      const json = this.#readRow(block, start)
+      const text = this.#readRow(block, start)
       const { position: length, valueCount, namesLength } = this.#input
       values.push({
         number: this.number++,
-        json,
+        text,
         bytes: toPayload(parsed, block.subarray(start, start + length)),
         schema,
       })
@@ -148,7 +151,7 @@ class RowReader {
   }
 
   /** Leaves the input at the end of the row. */
-  #readRow(block: Buffer, start: number): Json | undefined {
+  #readRow(block: Buffer, start: number): JsonText | undefined {
     if (this.decoded === 'all') return this.#decodeRequired(block, start)
     this.#skip(block, start)
     if (this.decoded === 'none') return undefined
@@ -167,16 +170,15 @@ class RowReader {
     this.#decoder.skip(this.#input)
   }
 
-  #decode(block: Buffer, start: number, maxValues: number): Json {
+  #decode(block: Buffer, start: number, maxValues: number): JsonText {
     this.#input.resetToRow(block, start, maxValues)
     this.#input.count()
     this.#output.truncate(0)
     this.#decoder.write(this.#input, this.#output)
-    const { json, types } = this.#output.result()
-    return buildJson(json, typedBuilder(types), JSON_OPTIONS)
+    return this.#output.result()
   }
 
-  #decodeRequired(block: Buffer, start: number): Json {
+  #decodeRequired(block: Buffer, start: number): JsonText {
     try {
       return this.#decode(block, start, Math.min(this.maxValues, MAX_VALUES))
     } catch (error) {

@@ -161,22 +161,23 @@ async function* avroEvents(
   topic: string,
   options: FileOptions,
 ): AsyncGenerator<SourceRecord[]> {
-  const { avroValues } = await import('./avro-container.ts')
+  const { avroValues, parseRow } = await import('./avro-container.ts')
   const events = new EventConverter(options)
   const { decodesAvro, isPreview } = options
   const displayed = isPreview ? 'preview' : 'none'
   const decoded = decodesAvro || events.usesFields ? 'all' : displayed
   for await (const values of avroValues(content.chunks(), !decodesAvro, decoded, content.limits)) {
-    yield values.map(({ number, json, bytes, schema }) => {
+    yield values.map(({ number, text, bytes, schema }) => {
       const at = `row ${number}: the event`
+      const event = text !== undefined && events.usesFields ? parseRow(text) : null
       if (decodesAvro || isPreview) {
-        const note = json === undefined ? Buffer.from(`(${bytes.length} bytes of Avro)`) : undefined
-        return { at, topic, record: events.record(at, json ?? null, note) }
+        const shown = Buffer.from(text?.json ?? `(${bytes.length} bytes of Avro)`)
+        return { at, topic, record: events.record(at, event, shown) }
       }
       return {
         at,
         topic,
-        record: events.record(at, json ?? null, framed(UNREGISTERED_ID, bytes)),
+        record: events.record(at, event, framed(UNREGISTERED_ID, bytes)),
         avroSchema: schema,
       }
     })

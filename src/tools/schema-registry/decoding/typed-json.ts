@@ -53,8 +53,8 @@ export class NamedBranch extends Map<string, Json> {}
 export class AliasedObject extends Map<string, Json> {
   readonly aliases: FieldAliases
 
-  constructor(members: Iterable<readonly [string, Json]>, aliases: FieldAliases) {
-    super(members)
+  constructor(aliases: FieldAliases) {
+    super()
     this.aliases = aliases
   }
 }
@@ -76,10 +76,14 @@ export function typedBuilder(types: ValueTypes | undefined): JsonBuilder<Json> {
     number: (digits, offset) => typed(new JsonNumber(digits), offset),
     array: (items) => items,
     object: (entries, offset) => {
-      const members = entries.map(([key, value]) => [key, value] as const)
-      const type = types?.get(offset)
-      if (typeof type === 'object') return new AliasedObject(members, type)
-      return type === 'branch' ? new NamedBranch(members) : new Map(members)
+      const members = emptyObject(types?.get(offset))
+      for (const entry of entries) members.set(entry[0], entry[1])
+      return members
     },
   }
+}
+
+function emptyObject(type: TypeNote | undefined): Map<string, Json> {
+  if (typeof type === 'object') return new AliasedObject(type)
+  return type === 'branch' ? new NamedBranch() : new Map()
 }
