@@ -1,6 +1,7 @@
 // Reads the records that `samsa records` and `samsa consume` show, or that `samsa export` selects.
 
 import { isRetriable } from '../../../../client/retry.ts'
+import { withFewerCollections } from '../../../../env/process/heap-growth.ts'
 import { TopicReader } from '../../../cluster-client/consumer/topic-reader.ts'
 import { TopicGoneError } from '../../../cluster-client/metadata.ts'
 import type { CommandOutput } from '../../context/command.ts'
@@ -29,6 +30,9 @@ import { type OpenTopics, TopicSet } from './topic-set.ts'
 
 /** `--last` holds the places of its records in memory. */
 const MAX_LAST = 1_000_000
+
+/** A read of this number of offsets is long enough to gain from fewer garbage collections. */
+const MIN_BULK_OFFSETS = 100_000
 
 /** An option, and the options that it excludes. */
 const CONFLICTS: readonly (readonly [ReadOption, ...ReadOption[]])[] = [
@@ -214,15 +218,20 @@ async function printExisting(
   if (topics.set.isSeveral || printer.mergesPartitions)
     return printMerged(topics.opened, selector, output, onError)
   const { reader, ranges } = topics.opened[0]!
-  for (const range of ranges) {
-    if (reportsLimit ? output.isTruncated : output.isFull) return
-    try {
-      await output.printRange(reader, range)
-    } catch (error) {
-      await onError(reader, range, error)
-      if (error instanceof TopicGoneError) return
+  const printRanges = async (): Promise<void> => {
+    for (const range of ranges) {
+      if (reportsLimit ? output.isTruncated : output.isFull) return
+      try {
+        await output.printRange(reader, range)
+      } catch (error) {
+        await onError(reader, range, error)
+        if (error instanceof TopicGoneError) return
+      }
     }
   }
+  const offsets = ranges.reduce((sum, { from, to }) => sum + to - from, 0)
+  const isBulk = printer.addSpan && Math.min(offsets, output.capacity) >= MIN_BULK_OFFSETS
+  return isBulk ? withFewerCollections(printRanges) : printRanges()
 }
 
 async function printAndFollow(
