@@ -9,6 +9,8 @@ export const POINT = 0x2e
 export const ZERO = 0x30
 const BACKSLASH = 0x5c
 const FIRST_NON_ASCII = 0x80
+const BASE64 = Buffer.from('ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/')
+const PADDING = 0x3d
 const BILLION = 1e9
 /** A double below a billion with at most six decimal places is written without creating a string. */
 const SHORT_PLACES = 6
@@ -219,6 +221,25 @@ export class JsonOutput extends GrowingBuffer {
     }
     this.length = to
     return at
+  }
+
+  /** Writes bytes as a string in Base64. */
+  base64(source: Buffer, start: number, end: number): void {
+    const bytes = this.reserve(4 * Math.ceil((end - start) / 3) + 2)
+    let to = this.length
+    bytes[to++] = QUOTE
+    for (let at = start; at < end; at += 3) {
+      const hasSecond = at + 1 < end
+      const hasThird = at + 2 < end
+      const second = hasSecond ? source[at + 1]! : 0
+      const bits = (source[at]! << 16) | (second << 8) | (hasThird ? source[at + 2]! : 0)
+      bytes[to++] = BASE64[bits >> 18]!
+      bytes[to++] = BASE64[(bits >> 12) & 63]!
+      bytes[to++] = hasSecond ? BASE64[(bits >> 6) & 63]! : PADDING
+      bytes[to++] = hasThird ? BASE64[bits & 63]! : PADDING
+    }
+    bytes[to] = QUOTE
+    this.length = to + 1
   }
 
   /** Replaces the output after a position with ranges of it and with other text. The types move with their values. */

@@ -16,7 +16,7 @@ export function scalarWriter(type: ScalarType): WriteScalar {
     case ScalarType.BYTES:
       return (reader, output) => {
         output.note('string')
-        output.ascii(`"${reader.bytes.toString('base64', reader.position, reader.end)}"`)
+        output.base64(reader.bytes, reader.position, reader.end)
         reader.position = reader.end
       }
     case ScalarType.BOOL:

@@ -7,6 +7,7 @@ import {
 } from '../../../../src/tools/record-io/display/record-filter.ts'
 import { SpanFilter } from '../../../../src/tools/record-io/display/span-filter.ts'
 import { jsonPath } from '../../../../src/tools/record-io/json/json-path.ts'
+import { SpanDecoder } from '../../../../src/tools/record-io/schemas/span-decoder.ts'
 import { textOf } from '../../../../src/tools/record-io/values/operand.ts'
 import { avro } from '../../../../src/tools/schema-registry/avro/index.ts'
 import { SchemaParser } from '../../../../src/tools/schema-registry/avro/parse.ts'
@@ -121,3 +122,19 @@ for (const [name, sampleOf] of Object.entries({ Avro: avroSample, Protobuf: prot
     t.ok(accepted > 100 && rejected > 100, `${accepted} accepted, ${rejected} rejected`)
   })
 }
+
+t.test('a span decoder declines the data that the general path must judge', async (t) => {
+  const source = { schema: '"string"', references: [] }
+  const decoder = new SpanDecoder('value')
+  await decoder.add({ id: 1, type: 'AVRO', source, isOwn: true })
+  await decoder.add({ id: 2, type: 'AVRO', source, isOwn: false })
+  const decodes = (id: number, text: string): boolean =>
+    decoder.decode(spanOf(framed(id, avro.encode(source, text))))
+  t.ok(decodes(1, 'ab'), '8 bytes with a schema of the topic')
+  t.equal(decoder.output.text(), '"ab"')
+  t.ok(decodes(2, 'abc'))
+  t.notOk(decodes(2, 'ab'), 'possibly a 64-bit integer')
+  t.notOk(decodes(3, 'abc'), 'an unknown schema')
+  t.notOk(decodes(1, 'a'.repeat(70_000)), 'a large value')
+  t.notOk(decoder.decode(spanOf(framed(1, Buffer.of(4)))), 'malformed data')
+})

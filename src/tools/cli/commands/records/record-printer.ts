@@ -3,6 +3,7 @@ import type { TopicPartition } from '../../../../protocol/topic-partition.ts'
 import { GrowingBuffer } from '../../../../util/growing-buffer.ts'
 import { compileFormat, FormattedRecord } from '../../../record-io/display/format-string.ts'
 import type { DecodedSpan } from '../../../record-io/schemas/span-decoder.ts'
+import { JsonOutput } from '../../../schema-registry/decoding/json-output.ts'
 import type { CommandOutput } from '../../context/command.ts'
 import { writeLines } from '../../context/write-lines.ts'
 import { UsageError, withUsageErrors } from '../../parsing/usage.ts'
@@ -87,7 +88,7 @@ function linePrinter(call: ReadCall): RecordPrinter {
 
 /** Prints the JSON of each record between other bytes. */
 function jsonPrinter(call: ReadCall, before: () => Buffer, after: Buffer): RecordPrinter {
-  const output = new GrowingBuffer()
+  const output = new JsonOutput()
   const spans = new SpanJson(output)
   return {
     showsDetails: isSeveralTopics(call.args),

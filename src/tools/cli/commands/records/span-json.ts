@@ -1,17 +1,19 @@
 // Writes the JSON of a record in its batch. The result is that of its `RecordModel`.
 
-import { isUtf8 } from '../../../../env/values.ts'
 import { type RecordSpan, spanRecord } from '../../../../protocol/records/record.ts'
 import type { TopicPartition } from '../../../../protocol/topic-partition.ts'
-import type { GrowingBuffer } from '../../../../util/growing-buffer.ts'
 import { storedModel } from '../../../admin/models.ts'
 import { appendAsciiString } from '../../../record-io/json/json-string.ts'
 import type { DecodedSpan } from '../../../record-io/schemas/span-decoder.ts'
+import type { JsonOutput } from '../../../schema-registry/decoding/json-output.ts'
 import { escapeJson } from '../../terminal/terminal.ts'
+import { appendLossyString } from './lossy-string.ts'
 
 const TIMESTAMP = Buffer.from(',"timestampMs":')
 const VALUE = Buffer.from(',"value":')
 const HEADERS = Buffer.from(',"headers":[')
+const KEY_BASE64 = Buffer.from(',"keyBase64":')
+const VALUE_BASE64 = Buffer.from(',"valueBase64":')
 const DECODED_KEY = Buffer.from(',"decodedKey":')
 const DECODED_VALUE = Buffer.from(',"decodedValue":')
 const DELETE = 0x7f
@@ -25,9 +27,9 @@ export class SpanJson {
   /** The span of the current batch, and the JSON before the offset, before the key and after the headers. */
   #span: RecordSpan | undefined
   #shared: Buffer[] = []
-  private readonly output: GrowingBuffer
+  private readonly output: JsonOutput
 
-  constructor(output: GrowingBuffer) {
+  constructor(output: JsonOutput) {
     this.output = output
   }
 
@@ -50,14 +52,14 @@ export class SpanJson {
     output.append(HEADERS)
     if (span.hasHeaders) this.#appendHeaders(span)
     output.append(this.#shared[2]!)
-    if (!isTextKey) this.#addBase64('key', bytes, span.keyStart, span.keyLength)
-    if (!isTextValue) this.#addBase64('value', bytes, span.valueStart, span.valueLength)
+    if (!isTextKey) this.#addBase64(KEY_BASE64, bytes, span.keyStart, span.keyLength)
+    if (!isTextValue) this.#addBase64(VALUE_BASE64, bytes, span.valueStart, span.valueLength)
     if (key !== undefined) this.#addDecoded(DECODED_KEY, key)
     if (value !== undefined) this.#addDecoded(DECODED_VALUE, value)
   }
 
   /** Adds a field to the object that the output ends with. */
-  #addDecoded(name: Buffer, { bytes, length }: GrowingBuffer): void {
+  #addDecoded(name: Buffer, { bytes, length }: JsonOutput): void {
     const { output } = this
     output.length -= OBJECT_END.length
     output.append(name)
@@ -76,7 +78,7 @@ export class SpanJson {
       output.appendText(`${i === 0 ? '' : ','}{"name":${escapeJson(JSON.stringify(key))},"value":`)
       const isText = this.#appendString(value ?? NULL, 0, value?.length ?? -1)
       output.append(OBJECT_END)
-      if (!isText) this.#addBase64('value', value!, 0, value!.length)
+      if (!isText) this.#addBase64(VALUE_BASE64, value!, 0, value!.length)
     }
   }
 
@@ -85,14 +87,14 @@ export class SpanJson {
     const { output } = this
     if (length < 0) output.append(NULL)
     if (length < 0 || appendAsciiString(output, bytes, start, start + length)) return true
-    const own = bytes.subarray(start, start + length)
-    output.appendText(escapeJson(JSON.stringify(own.toString())))
-    return isUtf8(own)
+    return appendLossyString(output, bytes, start, start + length)
   }
 
   /** Adds a field to the object that the output ends with. */
-  #addBase64(name: string, bytes: Buffer, start: number, length: number): void {
+  #addBase64(name: Buffer, bytes: Buffer, start: number, length: number): void {
     this.output.length -= OBJECT_END.length
-    this.output.appendText(`,"${name}Base64":"${bytes.toString('base64', start, start + length)}"}`)
+    this.output.append(name)
+    this.output.base64(bytes, start, start + length)
+    this.output.append(OBJECT_END)
   }
 }

@@ -33,6 +33,15 @@ t.test('strings are written as by JSON.stringify', async (t) => {
   )
 })
 
+t.test('Base64 is written as by Node', async (t) => {
+  const bytes = randomBytes(new Random(3), 300)
+  for (const end of [1, 2, 3, 4, 5, 300])
+    t.equal(
+      textOf((output) => output.base64(bytes, 1, end)),
+      `"${bytes.toString('base64', 1, end)}"`,
+    )
+})
+
 t.test('numbers are exact, and have their shortest form', async (t) => {
   const random = new Random(2)
   const integers = times(3000, () => Number(randomInteger(random, 64))).filter(Number.isSafeInteger)

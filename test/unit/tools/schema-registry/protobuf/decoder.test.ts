@@ -4,6 +4,7 @@ import { t } from '#tap'
 import { JsonOutput } from '../../../../../src/tools/schema-registry/decoding/json-output.ts'
 import { protobuf } from '../../../../../src/tools/schema-registry/protobuf/index.ts'
 import { load } from '../../../../../src/tools/schema-registry/protobuf/load.ts'
+import { WireReader } from '../../../../../src/tools/schema-registry/protobuf/wire-reader.ts'
 import { parseJson, printJson } from '../../../../../src/util/json.ts'
 import { Random } from '../../../../support/schema-registry/json/random.ts'
 import {
@@ -60,6 +61,11 @@ t.test('random messages have the same JSON after the library has rewritten them'
   }
   t.strictSame(wrong, [])
   t.ok(count > 200, `${count} messages`)
+})
+
+t.test('a varint is a number for as long as that is exact', async (t) => {
+  for (const value of [127, 128, 2 ** 49, 2 ** 53 - 1, 2n ** 53n, 2n ** 64n - 1n])
+    t.equal(new WireReader(varint(value)).varint(), value)
 })
 
 t.test('integer keys ascend, and a repeated key gets its last value', async (t) => {
