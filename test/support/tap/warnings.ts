@@ -41,7 +41,7 @@ function innermostTest(t: Test): Test {
 }
 
 export function failOnWarnings(root: Test): void {
-  function onWarning(message: string): void {
+  function onWarning(message: string, stack = ''): void {
     const matching = [...expectations].filter(({ pattern }) => pattern.test(message))
     for (const { messages } of matching) messages.push(message)
     if (matching.length > 0) return
@@ -50,12 +50,14 @@ export function failOnWarnings(root: Test): void {
     // A test that is in its teardown takes no more assertions.
     const where = `the teardown of "${test.name}" in ${test.options.at?.fileName}`
     if (test.ended) root.fail(`${failure}, during ${where}`, { diagnostic: false })
-    else test.fail(failure, { diagnostic: false })
+    else test.fail(failure, { diagnostic: stack !== '', origin: stack })
   }
 
   // Node's own listener prints the warning.
   process.removeAllListeners('warning')
-  process.on('warning', ({ name, message }) => name !== KAFKAJS_TIMER && onWarning(message))
+  process.on('warning', ({ name, message, stack }) => {
+    if (name !== KAFKAJS_TIMER) onWarning(message, stack)
+  })
 
   const { write } = process.stderr
   process.stderr.write = function (this: typeof process.stderr, chunk, ...rest: never[]) {
