@@ -274,3 +274,23 @@ t.test('a write adapts to a cluster that closes the connection for a large reque
     t.ok(refusals > 0 && refusals <= 12, `${refusals} refusals`)
   }),
 )
+
+t.test('a write is retried while its leader or the metadata lacks the partition', (t) =>
+  CommandCluster.run(1, async (cluster) => {
+    const topic = await createTopic(cluster, 2)
+    let failures = 0
+    cluster.hooks.add((api, exchange) => {
+      if (api === 'Produce' && failures < 6) {
+        failures++
+        return refuse(exchange, 'UNKNOWN_TOPIC_OR_PARTITION')
+      }
+      if (api !== 'Metadata' || failures !== 3) return undefined
+      failures++
+      return refuse(exchange, 'LEADER_NOT_AVAILABLE')
+    })
+    t.match(await samsa(cluster, ['produce', 't', 'a', '--partition=1']), { exitCode: 0 })
+    t.match(await topic.log(), [{ partition: 1, value: 'a' }])
+    const { stderr } = await samsa(cluster, ['produce', 't', 'a', '--partition=2'])
+    t.match(stderr, /t has no partition 2/)
+  }),
+)
