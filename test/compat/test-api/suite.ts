@@ -26,6 +26,8 @@ export class Suite {
   readonly #uncommitted: Record<Group, string[]> = { latest: [], earliest: [] }
   /** The groups to which the journal attributes a delivery of the current test. */
   readonly #attributed = new Set<string>()
+  /** The number of the test's records at its first wait for each group's assignment. */
+  readonly #countAtAssignment = new Map<Group, number>()
   #written: Written[] = []
   #isLatestFetching = false
   #lastValue = 0
@@ -58,6 +60,7 @@ export class Suite {
     if (reset === 'all') this.#isLatestFetching = false
     this.#written = []
     this.#attributed.clear()
+    this.#countAtAssignment.clear()
     for (const group of GROUPS) this.recorder.received[group] = []
     for (const step of [...steps, 'wait'] as const) {
       const group = this.#pick(GROUPS)
@@ -94,6 +97,7 @@ export class Suite {
   async #assignment(group: Group): Promise<void> {
     if (!this.#running.has(group)) return
     await this.broker.waitForAssignment(group, WAIT)
+    this.#countAtAssignment.getOrInsert(group, this.#written.length)
     if (group === 'latest') this.#isLatestFetching = true
   }
 
@@ -144,6 +148,9 @@ export class Suite {
     assert.deepEqual(foreign, [], `${group} received records of an earlier test: ${foreign}`)
     const isAttributed = this.#attributed.has(group)
     assert.ok(isAttributed || received.length === 0, `no delivery was attributed to ${group}`)
+    // The records before a wait for the assignment are history, once a later one follows.
+    const before = this.#countAtAssignment.get(group) ?? 0
+    const history = before < this.#written.length ? this.#written.slice(0, before) : []
     for (const record of this.#written) {
       const { value, isAwaited } = record
       const count = received.filter((each) => each === value).length
@@ -151,7 +158,7 @@ export class Suite {
       assert.ok(count <= 1 + stops, `${group} received ${value} ${count} times`)
       if (group === 'earliest' || isAwaited) assert.ok(count > 0, `${group} missed ${value}`)
       // A consumer that is stopped can discard records that it has fetched.
-      if (count === 0 && stops > 0) continue
+      if (count === 0 && (stops > 0 || history.includes(record))) continue
       const message = `${group} received ${value} ${count} times, but samsa reported: ${explanation}`
       assert.equal(isNamed(record, group, explanation), count === 0, message)
     }
