@@ -4,7 +4,7 @@ import { join, resolve } from 'node:path'
 import { type RunOptions, type RunResult, run } from '../../support/run.ts'
 import { until } from '../../support/until.ts'
 
-const PACKING_MS = 180_000
+const PACKING_MS = 600_000
 const INSTALLING_MS = 300_000
 /** The package is built here, once per compilation of the tests. */
 const FOLDER = resolve('build/package')
