@@ -1,4 +1,4 @@
-import { securityVariables, testVariables } from '../../explore/trial/test-variables.ts'
+import { securityVariables, testVariables } from '../../embedded/nodes/client-variables.ts'
 import type { StartResult } from '../discovery/started.ts'
 import type { Environment } from '../parsing/environment.ts'
 import type { ExecArguments } from './exec-arguments.ts'

@@ -10,7 +10,7 @@ import { VERSION } from '../../../env/process/version.ts'
 import { randomUuid, systemRandom } from '../../../env/random.ts'
 import { pause, systemClock } from '../../../env/time/clock.ts'
 import { BROKER_RECORD_FILE } from '../../../storage/file-names.ts'
-import { clientVariables } from '../../explore/trial/test-variables.ts'
+import { clientVariables } from '../../embedded/nodes/client-variables.ts'
 import {
   BACKGROUND_VARIABLE,
   BrokerRecord,

@@ -7,6 +7,7 @@ import {
 import { systemClock } from '../../../env/time/clock.ts'
 import type { ConsoleLoader } from '../../embedded/control/context.ts'
 import { EmbeddedCluster } from '../../embedded/embedded-cluster.ts'
+import { testVariables } from '../../embedded/nodes/client-variables.ts'
 import type { Seed } from '../../embedded/seed/seed.ts'
 import { compareWithRuns } from '../comparison/comparison.ts'
 import { GRACE_MS } from '../disturbances/deployment.ts'
@@ -32,7 +33,6 @@ import { mergeObservations, publishPlan, readObservations } from './attached-bro
 import { TRIAL_VARIABLE } from './join.ts'
 import { type Observation, Probe, type ProbedBrokers } from './probe.ts'
 import { describeExit, type ServiceStop, Supervisor } from './supervisor.ts'
-import { testVariables } from './test-variables.ts'
 import { PARTITION_FACTOR, startBrokers } from './trial-brokers.ts'
 import { TrialClock } from './trial-clock.ts'
 

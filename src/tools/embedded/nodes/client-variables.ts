@@ -1,4 +1,4 @@
-import type { WrittenLogin } from '../../embedded/nodes/security/client-files.ts'
+import type { WrittenLogin } from './security/client-files.ts'
 
 /** Environment variables. Undefined removes an inherited value, which can belong to another broker. */
 export type Variables = Readonly<Record<string, string | undefined>>
