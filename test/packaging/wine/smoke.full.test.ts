@@ -22,13 +22,14 @@ const SETTINGS = [
 const START = ['start', '--port', '0', '--profile', 'test']
 const SECURED = [...START, '--memory', '--tls', '--user', 'alice:secret']
 
+let groups = 0
+
 async function connect(t: Test, port: number) {
   const kafka = new Kafka({ brokers: [`127.0.0.1:${port}`], logLevel: logLevel.NOTHING })
   const admin = kafka.admin()
   const producer = kafka.producer({ allowAutoTopicCreation: false })
   await Promise.all([admin.connect(), producer.connect()])
   t.teardown(() => Promise.all([admin.disconnect(), producer.disconnect()]))
-  let groups = 0
   return {
     admin,
     create: (topic: string, config: Record<string, string> = {}) => {
@@ -39,7 +40,7 @@ async function connect(t: Test, port: number) {
       producer.send({ topic, messages: [{ key: key ?? null, value }] }),
     /** Returns the topic's values, up to and including `last`. */
     consume: async (topic: string, last: string): Promise<string[]> => {
-      const consumer = kafka.consumer({ groupId: `${port}-${groups++}`, maxWaitTimeInMs: 50 })
+      const consumer = kafka.consumer({ groupId: `group-${groups++}`, maxWaitTimeInMs: 50 })
       const values: string[] = []
       await consumer.subscribe({ topic, fromBeginning: true })
       await consumer.run({
