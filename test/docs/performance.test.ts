@@ -22,7 +22,7 @@ const COLUMNS = ['samsa', 'Apache Kafka']
 const HEADLINES: Readonly<Record<string, Source>> = {
   'Startup, s': { benchmark: 'start', row: 'start to first Metadata, ms', divisor: 1000 },
   'Memory after the start, MB': { benchmark: 'start', row: 'resident memory, MB' },
-  "kafkajs produces, consumes and closes (samsa's profile `fast`), s": {
+  'kafkajs produces, consumes and closes, s': {
     benchmark: 'defaults',
     row: 'kafkajs, s',
     columns: ['samsa, fast', 'Kafka, tuned JVM'],

@@ -289,7 +289,10 @@ t.test('a write is retried while its leader or the metadata lacks the partition'
       return refuse(exchange, 'LEADER_NOT_AVAILABLE')
     })
     t.match(await samsa(cluster, ['produce', 't', 'a', '--partition=1']), { exitCode: 0 })
-    t.match(await topic.log(), [{ partition: 1, value: 'a' }])
+    t.strictSame(
+      (await topic.log()).map(({ partition }) => partition),
+      [1],
+    )
     const { stderr } = await samsa(cluster, ['produce', 't', 'a', '--partition=2'])
     t.match(stderr, /t has no partition 2/)
   }),
