@@ -2,7 +2,9 @@
 
 // A developer's broker: its one HTTP server, its remembered ports and its variables.
 import { spawnSync } from 'node:child_process'
+import { once } from 'node:events'
 import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { createServer } from 'node:net'
 import { parseEnv } from 'node:util'
 import { Kafka, logLevel } from 'kafkajs'
 import { t } from '#tap'
@@ -65,6 +67,28 @@ t.test(
     t.equal(await start(), first)
     machine.write({ 'a/samsa-cluster/.samsa-ports': '{"directory' })
     t.match(await start(), /^localhost:\d+,localhost:\d+$/)
+  },
+)
+
+t.test('a control API without the console keeps its port', async (t) => {
+  await using machine = new Machine(t, { 'a/x': '' })
+  const line = 'start --background --port 0 --control-port 0 --no-console'
+  const { controlUrl } = await json(machine, 'a', line)
+  await machine.run('a', 'stop')
+  t.equal((await json(machine, 'a', line)).controlUrl, controlUrl)
+})
+
+t.test(
+  'a remembered port that is taken on --host is replaced',
+  skipUnlessLinux('needs 127.0.0.2'),
+  async (t) => {
+    await using machine = new Machine(t, { 'a/x': '' })
+    const line = 'start --background --port 0 --no-console --host 127.0.0.2'
+    const first = (await json(machine, 'a', line)).bootstrapServers
+    await machine.run('a', 'stop')
+    await using other = createServer().listen(Number(first.split(':')[1]), '127.0.0.2')
+    await once(other, 'listening')
+    t.not((await json(machine, 'a', line)).bootstrapServers, first)
   },
 )
 
