@@ -92,6 +92,19 @@ t.test(
   },
 )
 
+t.test('a broker in memory or with its own listeners changes no remembered port', async (t) => {
+  await using machine = new Machine(t, { 'a/x': '' })
+  const start = async (options: string): Promise<string> => {
+    const { bootstrapServers } = await json(machine, 'a', `start --background ${options}`)
+    await machine.run('a', 'stop')
+    return bootstrapServers
+  }
+  const first = await start('--port 0')
+  t.not(await start('--port 0 --memory'), first)
+  t.not(await start('--set listeners=PLAINTEXT://localhost:0'), first)
+  t.equal(await start('--port 0'), first)
+})
+
 t.test('a branch without the project file keeps the free port', async (t) => {
   await using machine = new Machine(t, { [A]: 'port: 0' })
   const { addresses } = await json(machine, 'a', 'up')
