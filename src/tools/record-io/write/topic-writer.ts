@@ -260,7 +260,7 @@ export class TopicWriter {
     const startOf = ({ records, rows }: QueuedBatch): string => placeOf(records, rows[0]!)
     const cause = missing.failure?.error
     throw new GapError(
-      `${this.topic.name}-${queue.partition} has accepted the batch that starts with ${startOf(written!)}, but lacks the earlier one that starts with ${startOf(missing)} (${cause?.message}). Its leader has lost the producer's state`,
+      `${this.topic.name}-${queue.partition} has accepted the batch that starts with ${startOf(written!)}, but lacks the earlier one that starts with ${startOf(missing)} (${cause?.message})`,
       { cause },
     )
   }

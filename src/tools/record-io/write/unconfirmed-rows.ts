@@ -32,7 +32,7 @@ export interface UnconfirmedRows extends TopicPartition {
   readonly batches: readonly (readonly [count: number, step: string])[]
 }
 
-/** What a token adds to the acknowledged rows. */
+/** The part of a token that describes rows without an acknowledgement. */
 interface Extension {
   readonly unconfirmed: readonly UnconfirmedRows[]
   /** The steps of the batches that a leader has confirmed since. */
@@ -144,7 +144,8 @@ async function writtenSteps(brokers: Brokers, rows: UnconfirmedRows): Promise<st
     sequence = incrementSequence(sequence, count)
     steps.push(step)
   }
-  return sequence === nextSequence ? steps : 'the partition has lost acknowledged records'
+  if (sequence === nextSequence) return steps
+  return `the leader's last sequence number, ${state.lastSequence}, matches none of its batches`
 }
 
 async function hasRecordSince(brokers: Brokers, rows: UnconfirmedRows): Promise<boolean> {
