@@ -8,6 +8,8 @@ const PROGRESS =
   /^((checked|exported|generated|imported) \d+( of \d+)? records|copied .* of about )/
 /** kafkajs 2.2 sets timers with negative delays. */
 const KAFKAJS_TIMER = 'TimeoutNegativeWarning'
+/** kafkajs 2.2 unreferences a closed socket at each failed request, and Node adds a listener for each call. */
+const KAFKAJS_UNREF = /at Socket\.unref .*\n.*at Connection\.disconnect .*kafkajs/
 
 interface Expectation {
   readonly pattern: RegExp
@@ -56,7 +58,7 @@ export function failOnWarnings(root: Test): void {
   // Node's own listener prints the warning.
   process.removeAllListeners('warning')
   process.on('warning', ({ name, message, stack }) => {
-    if (name !== KAFKAJS_TIMER) onWarning(message, stack)
+    if (name !== KAFKAJS_TIMER && !KAFKAJS_UNREF.test(stack ?? '')) onWarning(message, stack)
   })
 
   const { write } = process.stderr
