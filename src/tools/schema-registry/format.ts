@@ -31,13 +31,16 @@ export interface ExplainWork {
 
 /** An effect of a schema change on consumers. */
 export interface Finding {
-  /** Whether a valid record can be unreadable. Otherwise, it is read with a loss or under a condition. */
+  /** Whether a valid record can be unreadable, or give a wrong value. Otherwise, it needs only attention. */
   readonly fails: boolean
   /** Sentences that name the field. */
   readonly cause: string
   /** A sentence with the edit of the new schema that avoids the effect. */
   readonly remedy: string
 }
+
+export const fails = (cause: string, remedy: string): Finding => ({ fails: true, cause, remedy })
+export const warns = (cause: string, remedy: string): Finding => ({ fails: false, cause, remedy })
 
 /** Returns the words for the reader's and the writer's schema. */
 export const agesOf = (isReaderNew: boolean) =>
@@ -76,7 +79,7 @@ export interface SchemaFormat {
   normalise(source: SchemaSource): string
   /** @returns why `reader` cannot read all data written with `writer`; empty if it can */
   compare(reader: SchemaSource, writer: SchemaSource): readonly Incompatibility[]
-  /** Like `compare`, in plain sentences. It also finds changes that the rules of the levels allow. */
+  /** Describes what a decoder does. `compare` has the registry's rules instead, which differ in both ways. */
   explain(work: ExplainWork): readonly Finding[]
   /**
    * @param format the `format` query parameter, such as `resolved`, `ignore_extensions` or

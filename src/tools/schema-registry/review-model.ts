@@ -3,11 +3,13 @@ import type { CompatibilityLevel } from './model.ts'
 
 /** The result for the consumers of one direction. */
 export interface Reading {
-  /** Whether they can read every record. */
+  /** Whether they can read every record, and get its values. */
   readonly canRead: boolean
-  /** Whether a level that checks this direction accepts the change. */
+  /** Whether a registry accepts the change at a level that checks this direction. */
   readonly isAccepted: boolean
   readonly findings: readonly Finding[]
+  /** The registry's reasons, if it rejects the change. */
+  readonly violations: readonly string[]
 }
 
 export interface Comparison {
@@ -24,7 +26,9 @@ export interface Review {
   /** The name of the new schema. */
   readonly new: string
   readonly level: CompatibilityLevel
-  /** Whether the level accepts the change. */
+  /** Whether the consumers that the level protects can read every record. */
+  readonly isSafe: boolean
+  /** Whether a registry accepts the change at that level. */
   readonly isCompatible: boolean
   /** The latest version comes first. */
   readonly comparisons: readonly Comparison[]
@@ -38,6 +42,9 @@ export function directionsOf(level: CompatibilityLevel): readonly ('backward' | 
   if (level === 'NONE') return []
   return level.startsWith('BACKWARD') ? ['backward'] : ['forward']
 }
+
+export const isSafeAt = (comparison: Comparison, level: CompatibilityLevel): boolean =>
+  directionsOf(level).every((direction) => comparison[direction].canRead)
 
 export const passes = (comparison: Comparison, level: CompatibilityLevel): boolean =>
   directionsOf(level).every((direction) => comparison[direction].isAccepted)

@@ -1,6 +1,13 @@
 /** The sentences of a review, which the commands, the seeds and the console share. */
 import { listText } from '../../util/format.ts'
-import { type Comparison, directionsOf, passes, type Reading, type Review } from './review-model.ts'
+import {
+  type Comparison,
+  directionsOf,
+  isSafeAt,
+  passes,
+  type Reading,
+  type Review,
+} from './review-model.ts'
 
 const QUESTIONS = {
   backward: 'Can new consumers read old records?',
@@ -14,7 +21,10 @@ const DEMANDS = {
 
 /** Returns the answers for each compared version that needs attention, and then the verdict. */
 export function reviewLines(review: Review): string[] {
-  const shown = review.comparisons.filter((each, i) => i === 0 || !passes(each, review.level))
+  const { comparisons, level } = review
+  const shown = comparisons.filter(
+    (each, i) => i === 0 || !passes(each, level) || !isSafeAt(each, level),
+  )
   return [
     ...shown.flatMap((each) => [
       `Compared ${review.new} (new) with ${each.old} (old).`,
@@ -23,18 +33,26 @@ export function reviewLines(review: Review): string[] {
       '',
     ]),
     ...(review.registryMessages ?? []).map((message) => `The registry reports: ${message}`),
-    ...verdictSentences(review),
+    ...verdictLines(review),
   ]
 }
 
-/** Returns the verdict and its causes as one paragraph, for an error. */
+/** Returns the registry's rejection and its causes as one paragraph, for an error. */
 export function reviewText(review: Review): string {
-  const failed = review.comparisons.find((each) => !passes(each, review.level))
-  const findings = directionsOf(review.level).flatMap((direction) =>
-    failed?.[direction].isAccepted === false ? failed[direction].findings : [],
-  )
-  const causes = findings.map(({ cause, remedy }) => `${cause} ${remedy}`)
-  return [...verdictSentences(review), ...causes].join(' ')
+  const readings = rejectedReadings(review)
+  const findings = readings.flatMap((each) => each.findings)
+  return [
+    compatibilitySentence(review),
+    ...findings.map(({ cause, remedy }) => `${cause} ${remedy}`),
+    ...readings.flatMap(({ canRead, violations }) => (canRead ? violations : [])),
+  ].join(' ')
+}
+
+/** Returns the rejected directions of the latest version that has some. */
+function rejectedReadings({ comparisons, level }: Review): Reading[] {
+  const failed = comparisons.find((each) => !passes(each, level))
+  const readings = directionsOf(level).flatMap((direction) => failed?.[direction] ?? [])
+  return readings.filter(({ isAccepted }) => !isAccepted)
 }
 
 function answerLines(direction: keyof typeof QUESTIONS, { canRead, findings }: Reading): string[] {
@@ -45,18 +63,47 @@ function answerLines(direction: keyof typeof QUESTIONS, { canRead, findings }: R
   ]
 }
 
-function verdictSentences(review: Review): string[] {
-  const { level, comparisons, isCompatible, registryMessages } = review
+function verdictLines(review: Review): string[] {
+  const { level, comparisons, isSafe, isCompatible, registryMessages } = review
+  const subject = capitalized(review.new)
+  if (isSafe === isCompatible) {
+    const sentence = compatibilitySentence(review)
+    return isSafe ? [sentence, ...orderAdvice(comparisons[0]!)] : [sentence]
+  }
+  if (isCompatible) {
+    const broken = comparisons.filter((each) => !isSafeAt(each, level))
+    return [
+      `${subject} is not safe after ${namesOf(broken)} ${levelText(level)}.`,
+      'A registry accepts it nevertheless, because its rules do not detect this change.',
+    ]
+  }
+  const safe = `${subject} is safe after ${namesOf(comparisons)} ${levelText(level)}.`
+  if (registryMessages !== undefined)
+    return [safe, "The registry rejects it nevertheless. Its rules differ from Confluent's here."]
+  return [
+    safe,
+    ...orderAdvice(comparisons[0]!),
+    'A registry rejects it nevertheless, because its rules are stricter:',
+    ...rejectedReadings(review).flatMap(({ violations }) =>
+      violations.map((each) => `  - ${each}`),
+    ),
+  ]
+}
+
+function compatibilitySentence({ new: name, level, comparisons, isCompatible }: Review): string {
   const failed = comparisons.filter((each) => !passes(each, level))
   const verdict = isCompatible ? 'is compatible' : 'is not compatible'
   const old = namesOf(isCompatible || failed.length === 0 ? comparisons : failed)
+  return `${capitalized(name)} ${verdict} with ${old} ${levelText(level)}.`
+}
+
+/** A file name stays as it is. */
+const capitalized = (name: string): string => name.replace(/^the /, 'The ')
+
+function levelText(level: Review['level']): string {
+  if (level === 'NONE') return 'at the level NONE, which allows any change'
   const demands = directionsOf(level).map((direction) => DEMANDS[direction])
-  const meaning =
-    level === 'NONE' ? 'allows any change' : `requires that ${demands.join(', and that ')}`
-  const sentence = `${review.new.replace(/^the /, 'The ')} ${verdict} with ${old} at the level ${level}, which ${meaning}.`
-  if (registryMessages !== undefined)
-    return [sentence, "That is the registry's decision. Its rules differ from Confluent's here."]
-  return [sentence, ...(isCompatible ? orderAdvice(comparisons[0]!) : [])]
+  return `at the level ${level}, which requires that ${demands.join(', and that ')}`
 }
 
 function namesOf(comparisons: readonly Comparison[]): string {

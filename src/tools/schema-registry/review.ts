@@ -13,7 +13,7 @@ import type {
 import type { SchemaRegistry } from './registry.ts'
 import { RegistryError, registryError, unlessAbsent } from './registry-error.ts'
 import type { RemoteSchemas } from './remote-schemas.ts'
-import { type Comparison, passes, type Reading, type Review } from './review-model.ts'
+import { type Comparison, isSafeAt, passes, type Reading, type Review } from './review-model.ts'
 import { reviewText } from './review-text.ts'
 
 export const DEFAULT_LEVEL = 'BACKWARD'
@@ -48,7 +48,8 @@ export async function reviewChange(
     })
   }
   const isCompatible = comparisons.every((each) => passes(each, level))
-  return { new: edited.name, level, isCompatible, comparisons }
+  const isSafe = comparisons.every((each) => isSafeAt(each, level))
+  return { new: edited.name, level, isSafe, isCompatible, comparisons }
 }
 
 async function reading(
@@ -62,20 +63,17 @@ async function reading(
   if (type !== writer.schemaType) {
     const cause = `The ${ages.writer} records are ${writer.schemaType}, but the ${ages.reader} schema is ${type}.`
     const findings = [{ fails: true, cause, remedy: 'Use a new topic for the new format.' }]
-    return { canRead: false, isAccepted: false, findings }
+    return { canRead: false, isAccepted: false, findings, violations: [cause] }
   }
   const work = { reader: reader.source, writer: writer.source, isReaderNew }
-  const violations = await formats.compare(type, work.reader, work.writer)
+  const violations = (await formats.compare(type, work.reader, work.writer)).map(
+    ({ description }) =>
+      `${description.replaceAll('{reader}', ages.reader).replaceAll('{writer}', ages.writer)}.`,
+  )
   const explained = await formats.explain(type, work)
   const unique = new Map(explained.map((each) => [each.cause, each]))
-  // The rules reject a few changes that have no effect on consumers.
-  const unexplained = (unique.size > 0 ? [] : violations).map(({ description }) => ({
-    fails: false,
-    cause: `${description.replaceAll('{reader}', ages.reader).replaceAll('{writer}', ages.writer)}.`,
-    remedy: 'A registry rejects this change, so undo it or lower the level.',
-  }))
-  const findings = [...unique.values(), ...unexplained].sort((a, b) => +b.fails - +a.fails)
-  return { canRead: !findings[0]?.fails, isAccepted: violations.length === 0, findings }
+  const findings = [...unique.values()].sort((a, b) => +b.fails - +a.fails)
+  return { canRead: !findings[0]?.fails, isAccepted: violations.length === 0, findings, violations }
 }
 
 export async function reviewedVersion(

@@ -26,6 +26,8 @@ export interface CommandSyntax extends OptionSet {
   /** Replaces the usage line's default, in which the options come last. */
   readonly usage?: string
   readonly help: string
+  /** Whether the command counts its arguments itself, because an option changes their meaning. */
+  readonly allowsExcess?: boolean
   /** Advice for too many arguments. */
   readonly excessHint?: string
   /** Lines that follow the options in the help. */
@@ -150,7 +152,7 @@ function addCommand<Form extends CommandSyntax>(
     }
     for (const name of form?.args ?? []) command.argument(name.startsWith('[') ? name : `<${name}>`)
     if (form === undefined) command.allowUnknownOption().allowExcessArguments()
-    else command.description(form.help)
+    else command.description(form.help).allowExcessArguments(form.allowsExcess === true)
     const args = form === undefined ? ['COMMAND'] : (form.args ?? [])
     const options = definition.isPassThrough ? [] : ['[options]']
     command.usage(form?.usage ?? [...args, ...options].join(' '))

@@ -11,9 +11,9 @@ import {
   schemaContent,
   schemaPathOf,
 } from './schema-seed.ts'
-import { directoryOf, pathIn, type SeedStorage } from './seed-storage.ts'
+import { directoryOf, pathIn, type SchemaStorage } from './seed-storage.ts'
 
-const MAX_SCHEMA_MIB = 32
+export const MAX_SCHEMA_MIB = 32
 const ABSOLUTE_URI = /^(\/|[a-z][a-z\d+.-]*:)/i
 
 /** Some projects write a relative path as `file://address.json`. */
@@ -41,7 +41,7 @@ export class SchemaFiles {
   readonly #imported = new Map<string, string>()
   readonly #texts = new Map<string, string | undefined>()
   private readonly directory: string
-  private readonly storage: SeedStorage
+  private readonly storage: SchemaStorage
   private readonly protoPaths: readonly string[]
 
   /**
@@ -51,7 +51,7 @@ export class SchemaFiles {
   constructor(
     subjects: SubjectSeeds,
     directory: string,
-    storage: SeedStorage,
+    storage: SchemaStorage,
     protoPaths: readonly string[] = [],
   ) {
     this.directory = directory
@@ -92,6 +92,11 @@ export class SchemaFiles {
     this.#texts.set(path, schema)
     const content = schemaContent(await this.#load(path, { schemaType }, [], provided))
     return { content, subjects: Object.fromEntries(this.#resolved) }
+  }
+
+  /** The paths of the files that were loaded as imports. */
+  get importPaths(): readonly string[] {
+    return [...this.#imported.values()]
   }
 
   /** Adds the schema's file to a problem with a subject, or with one of its versions. */

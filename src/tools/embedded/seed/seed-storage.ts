@@ -21,6 +21,9 @@ export interface SeedStorage {
   open(path: string): (() => Iterable<Buffer> | AsyncIterable<Buffer>) | undefined
 }
 
+/** The part that the search for a schema's imports uses. */
+export type SchemaStorage = Pick<SeedStorage, 'read' | 'list'>
+
 export const diskStorage: SeedStorage = {
   read(path, maxMib) {
     const disk = new NodeDisk()

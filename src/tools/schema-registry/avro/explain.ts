@@ -4,7 +4,14 @@ import { printJson } from './json.ts'
 import { logicalTypeOf } from './logical-values.ts'
 import { PairMap } from './pairs.ts'
 import { AmbiguousField, readingType, writtenField } from './resolution.ts'
-import { type EnumSchema, type Field, isNamed, type RecordSchema, type Schema } from './schema.ts'
+import {
+  type EnumSchema,
+  type Field,
+  isNamed,
+  type NamedSchema,
+  type RecordSchema,
+  type Schema,
+} from './schema.ts'
 
 /** Maximum number of compared type pairs. */
 const MAX_PAIRS = 1_000_000
@@ -39,6 +46,15 @@ function meaningOf(schema: Schema): string | undefined {
   if (logical !== 'decimal' || !('attributes' in schema)) return logical
   return `decimal with scale ${schema.attributes.get('scale') ?? 0}`
 }
+
+/** Returns the maximum number of digits of a decimal, or 0 for another type. */
+const precisionOf = (schema: Schema): bigint =>
+  logicalTypeOf(schema) === 'decimal' && 'attributes' in schema
+    ? (schema.attributes.get('precision') as bigint)
+    : 0n
+
+const hasFullName = (reader: NamedSchema, writer: NamedSchema): boolean =>
+  [reader.name, ...reader.aliases].some(({ full }) => full === writer.name.full)
 
 class Explanation {
   readonly #findings: Finding[] = []
@@ -95,6 +111,7 @@ class Explanation {
   }
 
   #matched({ reader, writer, path }: Pair): void {
+    if (isNamed(reader) && isNamed(writer)) this.#namespace(reader, writer)
     if (reader.type === 'array' && writer.type === 'array') {
       this.#waiting.push({ reader: reader.items, writer: writer.items, path: `${path}[]` })
     } else if (reader.type === 'map' && writer.type === 'map') {
@@ -110,6 +127,22 @@ class Explanation {
     }
   }
 
+  #namespace(reader: NamedSchema, writer: NamedSchema): void {
+    if (hasFullName(reader, writer)) return
+    const [old, edited] = this.#byAge(reader.name, writer.name)
+    const namespaces = [old, edited].map(({ namespace }) => namespace ?? '(none)').join(' to ')
+    this.#add(
+      false,
+      `The namespace of ${old.name} changes from ${namespaces}. That breaks generated classes and some libraries, such as avsc and Avro's Python package.`,
+      this.#namespaceRemedy(writer),
+    )
+  }
+
+  #namespaceRemedy({ name }: NamedSchema): string {
+    if (!this.isReaderNew) return 'Keep the namespace.'
+    return `Keep the namespace, or add "aliases": ["${name.full}"] to the type.`
+  }
+
   #scalar({ reader, writer, path }: Pair): void {
     const [old] = this.#byAge(reader, writer)
     const [read, written] = [meaningOf(reader), meaningOf(writer)]
@@ -117,14 +150,20 @@ class Explanation {
     const isRounded =
       (reader.type === 'float' && writer.type !== 'float') ||
       (reader.type === 'double' && writer.type === 'long')
+    // A logical type can describe what a plain number or plain bytes have meant, but text is no decimal.
+    const isMisread = written !== undefined || (writer.type === 'string' && reader.type === 'bytes')
     if (reader.type === 'string' && writer.type === 'bytes') {
-      this.#add(false, `${change}, so bytes that are no UTF-8 text are lost.`, keepType(old))
-    } else if (read !== undefined && written !== undefined && read !== written) {
-      this.#add(false, `${change}, so consumers get wrong values without an error.`, keepType(old))
+      this.#add(true, `${change}, so bytes that are no UTF-8 text are lost.`, keepType(old))
+    } else if (read !== undefined && read !== written && isMisread) {
+      this.#add(true, `${change}, so consumers get wrong values without an error.`, keepType(old))
+    } else if (isRounded) {
+      this.#add(true, `${change}, which rounds large numbers.`, keepType(old))
     } else if (read !== written) {
       this.#add(false, `${change}. Avro does not convert the stored value.`, keepType(old))
-    } else if (isRounded) {
-      this.#add(false, `${change}, which rounds large numbers.`, keepType(old))
+    } else if (precisionOf(reader) < precisionOf(writer)) {
+      const digits = `${precisionOf(writer)} digits, but the ${this.#ages.reader} schema allows ${precisionOf(reader)}`
+      const remedy = 'Keep the precision, unless your consumers ignore it, as Java does.'
+      this.#add(false, `${placeOf(path)} is written with up to ${digits}.`, remedy)
     }
   }
 
@@ -156,6 +195,10 @@ class Explanation {
           continue
         }
         unread.delete(source)
+        if (source.name !== field.name && !hasFullName(reader, writer)) {
+          const cause = `${placeOf(place)} is lost or fails in Java, which ignores its alias in a record with another namespace.`
+          this.#add(true, cause, this.#namespaceRemedy(writer))
+        }
         this.#waiting.push({ reader: field.type, writer: source.type, path: place })
       } catch (error) {
         if (!(error instanceof AmbiguousField)) throw error

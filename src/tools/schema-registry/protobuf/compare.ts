@@ -1,4 +1,4 @@
-import type { DescField, DescFile, DescMessage, DescOneof } from '@bufbuild/protobuf'
+import type { DescEnum, DescField, DescFile, DescMessage } from '@bufbuild/protobuf'
 import {
   FeatureSet_FieldPresence as Presence,
   FieldDescriptorProto_Type as Type,
@@ -36,28 +36,20 @@ export interface Difference {
   readonly description: string
 }
 
-/** A difference with the descriptors that it concerns, where a schema has one. */
-export interface LocatedDifference extends Difference {
-  readonly reader?: DescField | DescOneof | undefined
-  readonly writer?: DescField | DescMessage | undefined
-}
-
-export interface Pair {
+interface Pair {
   readonly reader: DescMessage
   readonly writer: DescMessage
   readonly path: string
 }
 
 /** @returns why `reader` cannot read data written with `writer` */
-export function compareFiles(reader: DescFile, writer: DescFile): Difference[] {
-  const { differences } = new Comparison(reader, writer).run()
-  return differences.map(({ errorType, description }) => ({ errorType, description }))
-}
+export const compareFiles = (reader: DescFile, writer: DescFile): Difference[] =>
+  new Comparison(reader, writer).run()
 
-export class Comparison {
+class Comparison {
   readonly #reader: DescFile
   readonly #writer: DescFile
-  readonly #found: LocatedDifference[] = []
+  readonly #found: Difference[] = []
   /** A work queue, so that a long chain of message references cannot overflow the stack. */
   readonly #waiting: Pair[] = []
   readonly #seen = new Set<string>()
@@ -67,30 +59,17 @@ export class Comparison {
     this.#writer = writer
   }
 
-  /**
-   * @param more further messages to compare
-   * @returns also the messages that it has compared
-   */
-  run(more: readonly Pair[] = []): {
-    differences: readonly LocatedDifference[]
-    pairs: readonly Pair[]
-  } {
+  run(): Difference[] {
     if (this.#reader.proto.package !== this.#writer.proto.package)
       this.#add('PACKAGE_CHANGED', '#/')
     this.#messages(this.#reader.messages, this.#writer.messages, '#')
-    for (const pair of more) this.#later(pair)
     for (const pair of this.#waiting) this.#pair(pair)
-    return { differences: this.#found, pairs: this.#waiting }
+    return this.#found
   }
 
-  #add(
-    errorType: Difference['errorType'],
-    path: string,
-    reader?: LocatedDifference['reader'],
-    writer?: LocatedDifference['writer'],
-  ): void {
+  #add(errorType: Difference['errorType'], path: string): void {
     const description = DESCRIPTIONS[errorType].replace('*', () => path)
-    this.#found.push({ errorType, description, reader, writer })
+    this.#found.push({ errorType, description })
   }
 
   /**
@@ -103,7 +82,7 @@ export class Comparison {
       const reader = byName.get(writer.name)
       const place = `${path}/${writer.name}`
       if (reader) this.#later({ reader, writer, path: place })
-      else this.#add('MESSAGE_REMOVED', place, undefined, writer)
+      else this.#add('MESSAGE_REMOVED', place)
     }
   }
 
@@ -120,13 +99,12 @@ export class Comparison {
     for (const [number, field] of written) {
       const other = read.get(number)
       if (other) this.#field(other, field, `${path}/${number}`)
-      else if (isRequired(field))
-        this.#add('REQUIRED_FIELD_REMOVED', `${path}/${number}`, undefined, field)
+      else if (isRequired(field)) this.#add('REQUIRED_FIELD_REMOVED', `${path}/${number}`)
     }
     for (const [number, field] of read) {
       const other = written.get(number)
       if (isRequired(field) && (!other || other.oneof)) {
-        this.#add('REQUIRED_FIELD_ADDED', `${path}/${number}`, field)
+        this.#add('REQUIRED_FIELD_ADDED', `${path}/${number}`)
       }
     }
     this.#oneofs(reader, writer, written, path)
@@ -149,13 +127,12 @@ export class Comparison {
       // Members are matched by number, so renaming the oneof does not hide a move.
       const before = oneof.fields.flatMap(({ number }) => written.get(number) ?? [])
       const moved = before.filter((field) => field.oneof === undefined).length
-      if (moved > 1) this.#add('MULTIPLE_FIELDS_MOVED_TO_ONEOF', place, oneof)
-      else if (moved === 1 && before.length > 1)
-        this.#add('FIELD_MOVED_TO_EXISTING_ONEOF', place, oneof)
+      if (moved > 1) this.#add('MULTIPLE_FIELDS_MOVED_TO_ONEOF', place)
+      else if (moved === 1 && before.length > 1) this.#add('FIELD_MOVED_TO_EXISTING_ONEOF', place)
       const numbers = new Set(oneof.fields.map(({ number }) => number))
       for (const field of existing?.fields ?? []) {
         if (numbers.has(field.number)) continue
-        this.#add('ONEOF_FIELD_REMOVED', `${place}/${field.number}`, oneof, field)
+        this.#add('ONEOF_FIELD_REMOVED', `${place}/${field.number}`)
       }
     }
   }
@@ -163,17 +140,17 @@ export class Comparison {
   #field(reader: DescField, writer: DescField, path: string): void {
     if (reader.fieldKind === 'map' && writer.fieldKind === 'map') {
       if (scalarKindOfKey(reader) !== scalarKindOfKey(writer)) {
-        this.#add('FIELD_SCALAR_KIND_CHANGED', `${path}/1`, reader, writer)
+        this.#add('FIELD_SCALAR_KIND_CHANGED', `${path}/1`)
       }
       this.#value(reader, writer, `${path}/2`)
     } else if (reader.fieldKind === 'map' || writer.fieldKind === 'map') {
-      this.#add('FIELD_KIND_CHANGED', path, reader, writer)
+      this.#add('FIELD_KIND_CHANGED', path)
     } else if (this.#value(reader, writer, path)) {
       const isPackable = !['text', undefined].includes(scalarKind(reader))
       const [readLabel, writtenLabel] = [labelOf(reader), labelOf(writer)]
       // Like Confluent, compare only labels that both schemas spell out.
       const labelChanged = readLabel && writtenLabel && readLabel !== writtenLabel
-      if (isPackable && labelChanged) this.#add('FIELD_NUMERIC_LABEL_CHANGED', path, reader, writer)
+      if (isPackable && labelChanged) this.#add('FIELD_NUMERIC_LABEL_CHANGED', path)
     }
   }
 
@@ -186,20 +163,20 @@ export class Comparison {
     const [readKind, writtenKind] = [scalarKind(reader), scalarKind(writer)]
     if (readKind !== undefined && writtenKind !== undefined) {
       if (readKind === writtenKind) return true
-      this.#add('FIELD_SCALAR_KIND_CHANGED', path, reader, writer)
+      this.#add('FIELD_SCALAR_KIND_CHANGED', path)
     } else if (reader.message && writer.message && isDelimited(reader) === isDelimited(writer)) {
       if (localName(reader.message) === localName(writer.message)) {
         this.#later({ reader: reader.message, writer: writer.message, path })
         return true
       }
-      this.#add('FIELD_NAMED_TYPE_CHANGED', path, reader, writer)
-    } else this.#add('FIELD_KIND_CHANGED', path, reader, writer)
+      this.#add('FIELD_NAMED_TYPE_CHANGED', path)
+    } else this.#add('FIELD_KIND_CHANGED', path)
     return false
   }
 }
 
 /** Strips the package, so that a type can move to or between imported files. */
-export const localName = ({ typeName, file }: DescMessage): string =>
+export const localName = ({ typeName, file }: DescMessage | DescEnum): string =>
   file.proto.package === '' ? typeName : typeName.slice(file.proto.package.length + 1)
 
 /** Returns the label that the source text has. */
@@ -212,11 +189,10 @@ function labelOf(field: DescField): 'optional' | 'required' | 'repeated' | undef
 
 const isGroup = ({ proto }: DescField): boolean => proto.type === Type.GROUP
 
-export const isRequired = ({ presence }: DescField): boolean =>
-  presence === Presence.LEGACY_REQUIRED
+const isRequired = ({ presence }: DescField): boolean => presence === Presence.LEGACY_REQUIRED
 
 const isDelimited = (field: DescField): boolean =>
   'delimitedEncoding' in field && field.delimitedEncoding === true
 
 const scalarKindOfKey = (field: DescField & { fieldKind: 'map' }): string | undefined =>
-  scalarKind({ ...field, scalar: field.mapKey, enum: undefined } as unknown as DescField)
+  scalarKind({ scalar: field.mapKey })

@@ -32,7 +32,7 @@ export const protobuf = {
     compareFiles(load(reader).file, load(writer).file),
 
   explain: ({ reader, writer, isReaderNew }: ExplainWork) =>
-    explainFiles(load(reader).file, load(writer).file, isReaderNew),
+    explainFiles(load(reader), load(writer), isReaderNew),
 
   present(source: Source, format: string): string | undefined {
     if (format !== 'serialized' && format !== 'ignore_extensions') return undefined

@@ -1,4 +1,4 @@
-import { type DescField, ScalarType } from '@bufbuild/protobuf'
+import { type DescEnum, ScalarType } from '@bufbuild/protobuf'
 
 /** Groups the scalar types that are wire-compatible with each other. */
 const KINDS: Readonly<Record<ScalarType, string>> = {
@@ -20,7 +20,10 @@ const KINDS: Readonly<Record<ScalarType, string>> = {
 }
 
 /** @returns undefined for messages and maps */
-export const scalarKind = ({ scalar, enum: enumeration }: DescField): string | undefined => {
-  if (enumeration) return 'varint'
-  return scalar === undefined ? undefined : KINDS[scalar]
+export function scalarKind(type: {
+  readonly scalar?: ScalarType | undefined
+  readonly enum?: DescEnum | undefined
+}): string | undefined {
+  if (type.enum) return 'varint'
+  return type.scalar === undefined ? undefined : KINDS[type.scalar]
 }

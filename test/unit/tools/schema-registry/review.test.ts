@@ -58,7 +58,10 @@ function testChanges<S>(
       for (const [i, [reading, reader, writer]] of directions.entries()) {
         const answer = answerOf(reading)
         t.match(answer, expected[i]!, `${reader} reads ${writer}`)
-        const isSilent = /wrong|lost/.test(answer) && !reading.canRead
+        const isSilent =
+          /wrong|lost|without an error|rounds|the last|consumers get|such a|message \w+ is missing|consumers fail/.test(
+            answer,
+          ) && !reading.canRead
         if (!isSilent)
           t.equal(await readsAll(reader, writer), reading.canRead, `samples: ${answer}`)
       }
@@ -68,6 +71,7 @@ function testChanges<S>(
 
 const YES = /^yes$/
 const enumOf = (symbols: string[], more = {}) => ({ type: 'enum', name: 'E', symbols, ...more })
+const decimal = (precision: number) => ({ type: 'bytes', logicalType: 'decimal', precision })
 const time = (unit: string) => ({ type: 'long', logicalType: `timestamp-${unit}` })
 
 testChanges<unknown>(
@@ -86,7 +90,28 @@ testChanges<unknown>(
     ['int', ['null', 'int'], YES, /^no The field a can be null in new records/],
     [enumOf(['A']), enumOf(['A', 'B']), YES, /^no .*can be B.*Update all consumers before/],
     [enumOf(['A', 'B']), enumOf(['A'], { default: 'A' }), /^yes .*get its default A/, YES],
-    [time('millis'), time('micros'), /^yes .*wrong values/, /^yes .*wrong values/],
+    [time('millis'), time('micros'), /^no .*wrong values/, /^no .*wrong values/],
+    ['long', time('millis'), /^yes .*does not convert/, /^yes .*does not convert/],
+    ['long', 'double', /^no .*rounds large numbers/, /^no/],
+    [decimal(9), decimal(5), /^yes .*up to 9 digits, but the new schema allows 5/, YES],
+    [
+      { ...record('In', {}), namespace: 'v1' },
+      { ...record('In', {}), namespace: 'v2' },
+      /^yes The namespace of In changes from v1 to v2.*"aliases": \["v1.In"\]/,
+      /^yes The namespace of In changes from v1 to v2/,
+    ],
+    [
+      { ...record('In', { x: 'int' }), namespace: 'v1' },
+      { ...record('In', { y: { type: 'int', aliases: ['x'] } }), namespace: 'v2' },
+      /^no The field a.y is lost or fails in Java/,
+      /^no/,
+    ],
+    [
+      enumOf(['A'], { namespace: 'v1' }),
+      enumOf(['A'], { namespace: 'v2', aliases: ['v1.E'] }),
+      YES,
+      /^yes The namespace of E/,
+    ],
     [
       ['null', record('In', {})],
       ['null', record('In', { x: 'int' })],
@@ -121,7 +146,7 @@ testChanges<string>(
       /^no The field M.a \(number 1\) is written as int32 and read as string/,
       /^no/,
     ],
-    ['int32 a = 1;', 'int64 a = 1;', YES, /^yes .*changes without an error/],
+    ['int32 a = 1;', 'int64 a = 1;', YES, /^no .*changes without an error/],
     [
       'int32 a = 1;',
       'int32 a = 2;',
@@ -145,11 +170,123 @@ testChanges<string>(
     [
       'int32 a = 1; int32 b = 2;',
       'oneof o { int32 a = 1; int32 b = 2; }',
-      /^yes The oneof M.o/,
+      /^no The oneof M.o/,
       YES,
+    ],
+    [
+      'oneof o { int32 a = 1; }',
+      'oneof o { int32 a = 1; int32 b = 2; }',
+      YES,
+      /^yes The oneof M.o of the old schema lacks b/,
+    ],
+    [
+      'enum E { A = 0; PAID = 1; } E e = 1;',
+      'enum E { A = 0; CANCELLED = 1; } E e = 1;',
+      /^yes .*read PAID \(1\) as CANCELLED/,
+      /^yes .*read CANCELLED \(1\) as PAID/,
+    ],
+    [
+      'enum E { A = 0; B = 1; }',
+      'enum E { A = 0; B = 2; }',
+      /^no .*other numbers for B/,
+      /^no .*other numbers for B/,
+    ],
+    [
+      'enum E { A = 0; reserved 1; }',
+      'enum E { A = 0; B = 1; }',
+      /^yes .*reserves the number of B/,
+      /^yes A value of E can be B/,
+    ],
+    ['reserved 2;', 'int64 b = 2;', /^yes .*number 2, which the old schema reserves/, YES],
+    ['reserved 2;', 'int64 b = 3;', YES, YES],
+    ['', 'message N { string s = 1; } N n = 2;', YES, YES],
+    [
+      'message X { int64 units = 1; } X x = 1;',
+      'message Y { string text = 1; } Y x = 1;',
+      /^no The field M.X.units .* read as string into text/,
+      /^no/,
+    ],
+    [
+      'message X { int64 units = 1; } X x = 1;',
+      'message Y { int64 units = 1; } Y x = 1;',
+      /^yes .*only if both messages mean the same/,
+      /^yes/,
+    ],
+    [
+      'message X { int64 units = 1; } X x = 1;',
+      'message Y { int64 other = 2; } Y x = 1;',
+      /^no .*written as X and read as Y, so its value is lost/,
+      /^no/,
+    ],
+    [
+      'message X { int64 n = 1; } X x = 1;',
+      'message X { int64 n = 1; } bytes x = 1;',
+      /^yes .*the encoded message/,
+      /^no .*not such a message/,
+    ],
+    [
+      'map<string, int32> m = 1;',
+      'message P { string k = 1; int32 v = 2; } repeated P m = 1;',
+      YES,
+      /^yes .*last entry of each key/,
+    ],
+    [
+      'int32 id = 1;',
+      'int32 former = 1 [deprecated = true]; string id = 2;',
+      /^yes Number 1 is written as M.id and read as former/,
+      /^yes Number 1/,
+    ],
+    ['int32 id = 1;', 'int32 count = 1; int32 id = 2;', /^no .*as number 1 and/, /^no/],
+    ['} message Gone {', '', /^no The message Gone is missing.*/, YES],
+    ['', '} message Added {', YES, /^yes The message Added is missing in the old/],
+    [
+      '} message Old { int32 n = 1;',
+      '} message New { int32 n = 2;',
+      /^no .*lost.*Old is New/,
+      /^no/,
     ],
   ],
 )
+
+testChanges<string>(
+  'PROTOBUF',
+  (body) => `syntax = "proto2"; message M { ${body} }`,
+  ['{}', '{"a":"A"}', '{"a":"B"}'],
+  [
+    [
+      'optional int32 n = 1;',
+      'optional int32 n = 1 [default = 5];',
+      /^no If a record lacks the field M.n, that means 0 in the old schema, but consumers get 5/,
+      /^no/,
+    ],
+    [
+      'optional string s = 1 [default = "é"];',
+      'optional string s = 1 [default = "\\303\\251"];',
+      YES,
+      YES,
+    ],
+    [
+      'extensions 5; extend M { optional int32 e = 5; }',
+      'extensions 5; extend M { optional string e = 5; }',
+      /^no The field M.e \(number 5\) is written as int32/,
+      /^no/,
+    ],
+    [
+      'enum E { A = 0; } required E a = 1;',
+      'enum E { A = 0; B = 1; } required E a = 1;',
+      YES,
+      /^no .*The field is required/,
+    ],
+  ],
+)
+
+t.test('every edition of the library is accepted', async (t) => {
+  const print = (edition: string) =>
+    formats.print('PROTOBUF', sourceOf(`edition = "${edition}"; message M { string a = 1; }`))
+  for (const edition of ['2023', '2024', '2026']) t.match(await print(edition), new RegExp(edition))
+  for (const edition of ['2025', 'PROTO3', 'UNSTABLE', '99999_TEST_ONLY'])
+    await t.rejects(print(edition), /unknown edition/)
+})
 
 const closed = (properties: object, more = {}) => ({
   type: 'object',

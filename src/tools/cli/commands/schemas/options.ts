@@ -11,7 +11,7 @@ import type { SchemaStore } from '../../context/schema-store.ts'
 import type { Options } from '../../parsing/parser.ts'
 import { UsageError, withUsageErrors } from '../../parsing/usage.ts'
 import { protoPathOption, registryOption } from '../common/record-options.ts'
-import type { Overrides, SchemaFile } from '../common/schema-file.ts'
+import type { FileOptions, SchemaFile } from '../common/schema-file.ts'
 
 export const registry = { 'schema-registry': registryOption } satisfies Options
 
@@ -32,9 +32,13 @@ export const schemaOptions = {
 } satisfies Options
 
 export const checkOptions = {
+  against: {
+    value: 'REVISION',
+    help: 'Compare files or directories with their versions at this git revision',
+  },
   level: {
     value: 'LEVEL',
-    help: "Check this compatibility level (default: the subject's, or BACKWARD for two files)",
+    help: "Check this compatibility level (default: the subject's, or BACKWARD for files)",
   },
   'if-exists': { help: 'Succeed without a comparison if the subject does not exist' },
   ...schemaOptions,
@@ -66,12 +70,16 @@ export function loadForSubject(call: FileCall, store: SchemaStore): Promise<Sche
   return loadFile(call, store.formats, call.args[1]!, { overrides })
 }
 
-/** @param options.byDefault the type if the file does not show one */
+interface LoadOptions extends Partial<Omit<FileOptions, 'typeOf'>> {
+  /** The type if the file does not show one. */
+  readonly byDefault?: SchemaType
+}
+
 export async function loadFile(
   call: FileCall,
   formats: Formats,
   file: string,
-  { overrides, byDefault }: { overrides?: Overrides; byDefault?: SchemaType } = {},
+  { byDefault, ...options }: LoadOptions = {},
 ): Promise<SchemaFile> {
   const { loadSchemaFile } = await import('../common/schema-file.ts')
   const typeOf = (shown: SchemaType | undefined): SchemaType => {
@@ -80,7 +88,11 @@ export async function loadFile(
     if (type !== undefined) return type
     throw new UsageError(`specify the type of ${file} with --type avro, protobuf or json`)
   }
-  return loadSchemaFile(formats, file, { typeOf, protoPaths: call.values('proto-path'), overrides })
+  return loadSchemaFile(formats, file, {
+    typeOf,
+    protoPaths: call.values('proto-path'),
+    ...options,
+  })
 }
 
 export function parseVersion(text: string | undefined): number | 'latest' | undefined {

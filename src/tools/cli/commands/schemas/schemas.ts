@@ -90,8 +90,11 @@ export const schemaCommands: readonly CommandForm[] = [
   }),
   withOptions({
     words: 'schemas check',
-    args: ['SUBJECT|OLD_FILE', 'FILE', '[VERSION]'],
-    help: 'Explain how a schema change affects consumers, and exit with code 1 if its level rejects it',
+    args: ['SUBJECT|OLD_FILE', '[FILE]', '[VERSION]'],
+    allowsExcess: true,
+    usage:
+      'SUBJECT|OLD_FILE FILE [VERSION] [options]\n       samsa schemas check --against REVISION PATH... [options]',
+    help: 'Explain how a schema change affects consumers, and exit with code 1 if it breaks them',
     options: checkOptions,
     aliases: { ...FILE_ALIASES, '--subject': 'SUBJECT|OLD_FILE', ...VERSION_ALIASES },
     run: async (call) => (await import('./check.ts')).checkSchema(call),

@@ -1,4 +1,4 @@
-import { create } from '@bufbuild/protobuf'
+import { create, maximumEdition } from '@bufbuild/protobuf'
 import {
   Edition,
   type FileDescriptorProto,
@@ -15,11 +15,6 @@ import { extensions, message } from './message.ts'
 import { parseOption, typeName, type UninterpretedOption } from './options.ts'
 import { type ParserState, visibilityOf } from './parser-state.ts'
 import { Tokens } from './tokens.ts'
-
-const EDITIONS: Readonly<Record<string, Edition>> = {
-  '2023': Edition.EDITION_2023,
-  '2024': Edition.EDITION_2024,
-}
 
 /**
  * Parses a .proto file of any syntax or edition.
@@ -51,8 +46,9 @@ function syntaxOf(
   const value = stringLiteral(tokens, `the ${word}`)
   tokens.expect(';')
   if (word === 'edition') {
-    const edition = Object.hasOwn(EDITIONS, value) ? EDITIONS[value] : undefined
-    if (edition === undefined) throw tokens.error(`unknown edition "${value}"`, at)
+    const edition: Edition | undefined = Edition[`EDITION_${value}` as keyof typeof Edition]
+    if (!/^\d+$/.test(value) || !(edition <= maximumEdition))
+      throw tokens.error(`unknown edition "${value}"`, at)
     file.syntax = 'editions'
     file.edition = edition
     return { syntax: 'editions', edition }

@@ -14,6 +14,7 @@ import { OPTION_SCHEMAS } from '../option-schemas.ts'
 const SINCE: Readonly<Record<string, Edition>> = {
   enforce_naming_style: Edition.EDITION_2024,
   default_symbol_visibility: Edition.EDITION_2024,
+  enforce_proto_limits: Edition.EDITION_2026,
 }
 /** The edition that removed each option. */
 const UNTIL: Readonly<Record<string, Edition>> = {
@@ -61,7 +62,7 @@ function checkDefinition(
     checkTargets(features, where, kind, file.edition)
   }
   const style = features?.enforceNamingStyle || inherited
-  if (style === Style.STYLE2024) checkNamingStyle(file, definition)
+  if (style !== Style.STYLE_LEGACY) checkNamingStyle(file, definition)
   for (const each of inner) checkDefinition(file, each, style)
 }
 

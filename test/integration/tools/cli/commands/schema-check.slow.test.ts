@@ -40,6 +40,36 @@ t.test(
   },
 )
 
+const proto = (name: string, body: string): string => file(name, `syntax = "proto3"; ${body}`)
+
+t.test('the exit code follows the answers, and the output has a different verdict', async (t) => {
+  await using broker = await startBroker()
+  const first = proto('first.proto', 'message M { string a = 1; string b = 2; }')
+  const swapped = proto('swapped.proto', 'message M { string a = 2; string b = 1; }')
+  const grown = proto(
+    'grown.proto',
+    'message M { string a = 1; string b = 2; N c = 3; } message N {}',
+  )
+  const schemas = (...args: string[]) => samsa(broker, 'schemas', ...args)
+  await schemas('register', 'm-value', first)
+  for (const earlier of ['m-value', first]) {
+    const on = earlier === first ? undefined : broker
+    const check = (...args: string[]) => samsa(on, 'schemas', 'check', earlier, ...args)
+    t.match(await check(swapped), { out: /not safe after.*\nA registry accepts it/, code: 1 })
+    t.match(JSON.parse((await check(swapped, '--json')).out), { isSafe: false, isCompatible: true })
+    t.match(await check(grown, '--level', 'FULL'), {
+      out: /records\? Yes.\n.*records\? Yes.\n\n.* is safe after.*\nA registry rejects it.*\n.*#\/N/,
+      // The producers of a subject need its registry's consent.
+      code: earlier === first ? 0 : 1,
+    })
+  }
+  await schemas('set-level', 'm-value', 'FULL')
+  await t.rejects(schemas('register', 'm-value', grown), /not compatible.*missing.*#\/N/)
+  t.match((await schemas('register', 'm-value', swapped)).out, /version 2/)
+  const same = await schemas('check', 'm-value', swapped, '--level', 'BACKWARD_TRANSITIVE')
+  t.match(same, { out: /with version 1 .*not safe after version 1 of/s, code: 1 })
+})
+
 t.test('a change in an imported file is compared', async (t) => {
   const order = record('Order', { total: 'Money' })
   file('v1/money.avsc', record('Money', { cents: 'long' }))

@@ -1,0 +1,117 @@
+// `samsa schemas check --against`.
+
+import { relative } from 'node:path'
+import { absolutePath } from '../../../../env/disk/absolute-path.ts'
+import { isNamedDirectory, namedPathType } from '../../../../env/disk/host-files.ts'
+import { git } from '../../../../env/process/git.ts'
+import { plural } from '../../../../util/format.ts'
+import { directoryOf } from '../../../embedded/seed/seed-storage.ts'
+import type { Formats } from '../../../schema-registry/formats.ts'
+import type { CompatibilityLevel } from '../../../schema-registry/model.ts'
+import { reviewChange } from '../../../schema-registry/review.ts'
+import type { Review } from '../../../schema-registry/review-model.ts'
+import { reviewLines } from '../../../schema-registry/review-text.ts'
+import type { CommandContext, CommandOutput } from '../../context/command.ts'
+import { escapeControls } from '../../terminal/terminal.ts'
+import { type checkOptions, loadFile } from './options.ts'
+import { Revision } from './revision.ts'
+
+type CheckCall = CommandContext<typeof checkOptions>
+
+interface Results {
+  readonly reviews: Review[]
+  readonly unchanged: string[]
+  readonly added: string[]
+  readonly deleted: string[]
+  /** The imports that are not in the revision. */
+  readonly sharedImports: Set<string>
+}
+
+const shown = (path: string): string => relative('', path).replaceAll('\\', '/')
+
+export async function checkRevision(
+  call: CheckCall,
+  formats: Formats,
+  level: CompatibilityLevel,
+): Promise<CommandOutput> {
+  const first = absolutePath(call.args[0]!)
+  const directory = isNamedDirectory(first) ? first : directoryOf(first)
+  const revision = new Revision(
+    call.value('against')!,
+    isNamedDirectory(directory) ? directory : '.',
+  )
+  const paths = new Set(call.args.flatMap((each) => schemaFilesOf(call, revision, each)))
+  const results: Results = {
+    reviews: [],
+    unchanged: [],
+    added: [],
+    deleted: [],
+    sharedImports: new Set(),
+  }
+  const present = [...paths].filter((path) => namedPathType(path) === 'file')
+  const continued = new Set(present.map((path) => revision.earlierPathOf(path)))
+  results.deleted.push(...[...paths.difference(continued.union(new Set(present)))].map(shown))
+  for (const path of present) {
+    const edited = await loadFile(call, formats, shown(path))
+    const earlierPath = revision.earlierPathOf(path)
+    if (earlierPath === undefined) {
+      results.added.push(edited.name)
+      continue
+    }
+    const old = await loadFile(call, formats, earlierPath, {
+      byDefault: edited.schemaType,
+      tree: { storage: revision, name: revision.nameOf(earlierPath) },
+    })
+    for (const each of old.importPaths) {
+      if (!revision.files.has(each)) results.sharedImports.add(shown(each))
+    }
+    if (JSON.stringify(old.source) === JSON.stringify(edited.source))
+      results.unchanged.push(edited.name)
+    else results.reviews.push(await reviewChange(formats, edited, [old], level))
+  }
+  return outputOf(call, results, level)
+}
+
+/** Returns the schema files of an argument, in the working tree and in the revision. */
+function schemaFilesOf(call: CheckCall, revision: Revision, argument: string): string[] {
+  const path = absolutePath(argument)
+  if (!revision.contains(path)) throw new Error(`${argument} is outside the git repository`)
+  if (revision.files.has(path) || namedPathType(path) === 'file') return [path]
+  const prefix = path.replace(/\/?$/, '/')
+  const untracked = isNamedDirectory(path)
+    ? git(path, ['ls-files', '-z', '--others', '--exclude-standard']).toString().split('\0')
+    : []
+  // Most .json files are no schemas.
+  const extensions = call.isGiven('type')
+    ? /\.(avsc|proto|json)$/i
+    : /\.(avsc|proto|schema\.json)$/i
+  const files = [...revision.files, ...revision.tracked, ...untracked.map((each) => prefix + each)]
+  const found = files.filter((each) => each.startsWith(prefix) && extensions.test(each))
+  if (found.length > 0) return found.sort()
+  if (!isNamedDirectory(path)) throw new Error(`${argument}: no such file or directory`)
+  throw new Error(
+    `${argument} has no .avsc, .proto or .schema.json file. Name the files of other schemas, as in ${argument.replace(/\/?$/, '/')}*.json`,
+  )
+}
+
+function outputOf(call: CheckCall, results: Results, level: CompatibilityLevel): CommandOutput {
+  const { reviews, unchanged, added, deleted } = results
+  const against = call.value('against')!
+  const breaking = reviews.filter(({ isSafe }) => !isSafe).map((review) => review.new)
+  const sharedImports = [...results.sharedImports]
+  const lines = [
+    ...reviews.flatMap((review) => [...reviewLines(review), '']),
+    ...added.map((file) => `Not compared: ${file} is new.`),
+    ...deleted.map((file) => `Not compared: ${file} is deleted.`),
+    ...sharedImports.map((file) => `Not compared: the import ${file} is not in ${against}.`),
+    `Since ${against}: ${reviews.length} changed ${plural(reviews.length, 'schema')}, ${unchanged.length} unchanged.`,
+    breaking.length === 0
+      ? `No change breaks consumers at the level ${level}.`
+      : `Consumers break at the level ${level}: ${breaking.join(', ')}`,
+  ]
+  const isSafe = breaking.length === 0
+  if (!isSafe) call.setExitCode?.(1)
+  const isCompatible = reviews.every((review) => review.isCompatible)
+  const json = { isSafe, isCompatible, level, ...results, sharedImports }
+  return { json, lines: lines.map(escapeControls) }
+}
