@@ -90,16 +90,8 @@ class InputList implements RecordList {
 export const buildBatch = (input: BatchInput): Buffer =>
   buildBatchOf(new InputList(input.records), input)
 
-/**
- * Like {@link buildBatch}, for records in any form.
- *
- * @param allocate supplies the buffer for the uncompressed records
- */
-export function buildBatchOf(
-  records: RecordList,
-  input: Omit<BatchInput, 'records'>,
-  allocate: (size: number) => Buffer = Buffer.allocUnsafe,
-): Buffer {
+/** Like {@link buildBatch}, for records in any form. */
+export function buildBatchOf(records: RecordList, input: Omit<BatchInput, 'records'>): Buffer {
   const { count } = records
   const timestamp = input.timestamp ?? NO_TIMESTAMP
   const timestampType = input.timestampType ?? TimestampType.CREATE_TIME
@@ -119,7 +111,7 @@ export function buildBatchOf(
   const compression = input.compression ?? CompressionType.NONE
   const isPlain = compression === CompressionType.NONE
   let at = isPlain ? HEADER_SIZE : 0
-  const plain = allocate(at + recordsSize)
+  const plain = Buffer.allocUnsafe(at + recordsSize)
   for (let index = 0; index < count; index++) {
     at = writeVarint(plain, at, bodySizes[index]!)
     plain[at++] = 0

@@ -3,7 +3,6 @@ import { ErrorCode } from '../../../protocol/errors.ts'
 import { incrementSequence, maxTimestamp } from '../../../protocol/records/batch.ts'
 import { buildBatchOf } from '../../../protocol/records/builder.ts'
 import { CompressionType } from '../../../protocol/records/index.ts'
-import type { BufferPool } from '../../../util/buffer-pool.ts'
 import type { BatchFailure } from './batch-failure.ts'
 import { PackedList } from './packed-records.ts'
 import { type BatchRows, batchesOf, type PartitionRows } from './partitioning.ts'
@@ -36,8 +35,6 @@ export interface QueuedBatch extends BatchRows {
   isAhead: boolean
 }
 
-const isCompressed = ({ records, rows }: PartitionRows): boolean => records.compressed.has(rows[0]!)
-
 /** The batches of a partition that have not been acknowledged, in order. */
 export class PartitionQueue {
   batches: QueuedBatch[] = []
@@ -48,12 +45,10 @@ export class PartitionQueue {
   #stateTimeMs = Number.NEGATIVE_INFINITY
   readonly partition: number
   readonly producer: Producer | undefined
-  private readonly pool: BufferPool
 
-  constructor(partition: number, producer: Producer | undefined, pool: BufferPool) {
+  constructor(partition: number, producer: Producer | undefined) {
     this.partition = partition
     this.producer = producer
-    this.pool = pool
   }
 
   add(part: PartitionRows, maxBytes: number, timestamp: number, mayBeAppended = false): void {
@@ -97,19 +92,16 @@ export class PartitionQueue {
       transactional: producer.transactionalId !== undefined,
       baseSequence,
     }
+    const isCompressed = records.compressed.has(rows[0]!)
+    const compression = isCompressed ? CompressionType.GZIP : CompressionType.NONE
     const list = new PackedList(records, rows)
-    const input = { timestamp, ...identity }
-    batch.bytes ??= isCompressed(batch)
-      ? buildBatchOf(list, { ...input, compression: CompressionType.GZIP })
-      : buildBatchOf(list, input, (size) => this.pool.allocate(size))
+    batch.bytes ??= buildBatchOf(list, { timestamp, compression, ...identity })
     return batch
   }
 
   /** Removes the first batch. */
   acknowledge(): void {
-    const batch = this.batches.shift()!
-    this.#stateTimeMs = maxTimestamp(batch.bytes!, 0)
-    if (!isCompressed(batch)) this.pool.release(batch.bytes!)
+    this.#stateTimeMs = maxTimestamp(this.batches.shift()!.bytes!, 0)
     this.#sentCount--
   }
 

@@ -3,7 +3,6 @@ import { hasCode, isRetriable } from '../../../client/retry.ts'
 import { yieldToEventLoop } from '../../../env/time/scheduler.ts'
 import { ErrorCode } from '../../../protocol/errors.ts'
 import { ProduceRequest, ProduceResponse } from '../../../protocol/schema/produce.ts'
-import { BufferPool } from '../../../util/buffer-pool.ts'
 import type { Brokers } from '../../cluster-client/brokers.ts'
 import { noLeaderError } from '../../cluster-client/metadata.ts'
 import { produceRequest } from '../../cluster-client/produce.ts'
@@ -56,7 +55,6 @@ export class TopicWriter {
   /** The requests in flight. They do not reject. */
   readonly #requests = new Set<Promise<void>>()
   readonly #window = new SendWindow()
-  readonly #pool = new BufferPool()
   #maxBatchBytes: number
   /** The size of the largest batch that the topic is expected to accept. */
   #usualBytes = MAX_BATCH_BYTES
@@ -102,7 +100,7 @@ export class TopicWriter {
       if (part.rows.length === 0) continue
       const queue = this.#queues.getOrInsertComputed(
         part.partition,
-        (partition) => new PartitionQueue(partition, this.options.producer, this.#pool),
+        (partition) => new PartitionQueue(partition, this.options.producer),
       )
       queue.add(part, this.#maxBatchBytes, timestamp)
       this.#active.add(queue)
