@@ -38,7 +38,10 @@ const changeExtension: Edit = (random, old, edited) => {
   }
 }
 
-const reorderEnums: Edit = (_, __, { syntax, enums }) => {
+const reorderEnums: Edit = (_, __, { syntax, enums, messages }) => {
+  const fields = allMessages(messages).flatMap((message) => message.fields)
+  // The enum of a map must start with zero.
+  if (fields.some(({ label, type }) => label === 'map' && /E\d$/.test(type))) return
   if (syntax === 'proto2') for (const { numbers } of enums) numbers.reverse()
 }
 

@@ -92,8 +92,15 @@ export const schemaCommands: readonly CommandForm[] = [
     words: 'schemas check',
     args: ['SUBJECT|OLD_FILE', '[FILE]', '[VERSION]'],
     allowsExcess: true,
-    usage:
-      'SUBJECT|OLD_FILE FILE [VERSION] [options]\n       samsa schemas check --against REVISION PATH... [options]',
+    usage: 'SUBJECT|OLD_FILE FILE [VERSION] [options]',
+    examples: [
+      ['samsa schemas check old.avsc new.avsc', 'Compare two files'],
+      ['samsa schemas check orders-value new.avsc', 'Compare a file with a subject'],
+      [
+        'samsa schemas check --against origin/main schemas',
+        'Compare any files or directories with git',
+      ],
+    ],
     help: 'Explain how a schema change affects consumers, and exit with code 1 if it breaks them',
     options: checkOptions,
     aliases: { ...FILE_ALIASES, '--subject': 'SUBJECT|OLD_FILE', ...VERSION_ALIASES },

@@ -77,7 +77,7 @@ t.test('another registry decides by its own rules', async (t) => {
     '--schema-registry',
     host,
   )
-  t.match(result, { out: /registry reports: no\n.*is not compatible/, code: 1 })
+  t.match(result, { out: /registry reports: no\n.*is safe.*\nThe registry rejects it/, code: 1 })
 })
 
 t.test('a reference is in the context of its referrer', async (t) => {
