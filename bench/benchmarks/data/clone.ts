@@ -3,7 +3,7 @@
 import { rmSync } from 'node:fs'
 import { type Build, starterOf } from '../../support/brokers.ts'
 import type { Figures } from '../../support/report.ts'
-import { time } from '../../support/shell.ts'
+import { run, time } from '../../support/shell.ts'
 
 export const CLONE_ROW = 'clone (kcat -J), s'
 
@@ -15,6 +15,9 @@ interface CloneSetup {
   readonly samsa: (...args: string[]) => Promise<string>
 }
 
+/** A clone and a start call fsync, which would also wait for the files of other tasks. */
+const flushEarlierWrites = (): Promise<string> => run('sync')
+
 /** Loading is the time that the seed adds to a start. The JSON Lines import has the same records. */
 export async function measureClone(
   { build, count, path, samsa }: CloneSetup,
@@ -24,6 +27,7 @@ export async function measureClone(
   if (!(await samsa('clone', '--help').catch(() => '')).includes('samsa clone')) return {}
   const directory = path('clone')
   const timeStart = async (...options: string[]): Promise<number> => {
+    await flushEarlierWrites()
     const startMs = performance.now()
     const broker = await starterOf(build, ...options)(path('loaded'))
     const seconds = (performance.now() - startMs) / 1000
@@ -31,6 +35,7 @@ export async function measureClone(
     rmSync(path('loaded'), { recursive: true })
     return seconds
   }
+  await flushEarlierWrites()
   const cloning = await time(async () => {
     const { topics } = JSON.parse(await samsa('clone', directory, '--topics', topic, '--json'))
     if (topics[0].records !== count) throw new Error(`The clone has ${topics[0].records} records`)
