@@ -123,6 +123,7 @@ export type {
   TopicRecordSeed,
   TopicSeed,
 } from './tools/embedded/seed/seed.ts'
+export type { SeedSchema } from './tools/embedded/seed/seed-bindings.ts'
 export type { TemplateSeed } from './tools/embedded/seed/template-seed.ts'
 export type {
   Exploration,

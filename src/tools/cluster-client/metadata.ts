@@ -5,7 +5,7 @@ import type { TopicPartition } from '../../protocol/topic-partition.ts'
 import type { Brokers } from './brokers.ts'
 
 /** Version 12 returns topic ids. */
-const METADATA_VERSION = 12
+export const METADATA_VERSION = 12
 
 /**
  * Fetches cluster metadata without creating topics.

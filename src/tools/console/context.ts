@@ -10,6 +10,7 @@ import type { Brokers } from '../cluster-client/brokers.ts'
 import type { HasFault } from '../diagnostics/diagnosis/evidence/evidence.ts'
 import type { LocalEvidence } from '../diagnostics/diagnosis/evidence/local-group-state.ts'
 import type { Journal } from '../diagnostics/journal-entry.ts'
+import type { TopicBindings } from '../record-io/schemas/topic-binding.ts'
 import type { SchemaRegistry } from '../schema-registry/registry.ts'
 import type { ClusterFault } from './cluster/faults.ts'
 import type { LocalCluster } from './diagram/local-cluster.ts'
@@ -38,6 +39,8 @@ export interface ConsoleContext {
   readonly local?: LocalCluster
   /** Lazily loads the contents of `_schemas`, whichever registry wrote them. */
   readonly schemas: () => Promise<SchemaRegistry>
+  /** Returns the schemas that seeds have bound to topics. */
+  readonly bindings?: () => TopicBindings
   /** Returns the most current local replica of `__cluster_metadata`; undefined while no node is running. */
   readonly metadataLog?: () => Log | undefined
   /** Returns the log files of the running brokers in this process. */

@@ -31,6 +31,7 @@ function consoleContext(context: ControlContext): ConsoleContext {
     bootstrapServers: () => context.broker.bootstrapServers,
     nowMs: context.nowMs,
     schemas: context.schemas,
+    bindings: context.bindings,
     local,
     hasControls: true,
     hasFault: activeFaultTest(context),

@@ -27,6 +27,7 @@ import type { Brokers } from '../cluster-client/brokers.ts'
 import { waitForNewLeaders } from '../diagnostics/inspect/leader-state.ts'
 import type { JournalEntry } from '../diagnostics/journal-entry.ts'
 import { NotRunningError } from '../diagnostics/local-broker.ts'
+import type { TopicBindings } from '../record-io/schemas/topic-binding.ts'
 import { objectAt } from '../record-io/values/record-seed.ts'
 import type { RegistryReach, RegistryServer } from '../schema-registry/http/registry-server.ts'
 import { BrokerContent, type RestoreResult } from './api/broker-content.ts'
@@ -327,7 +328,7 @@ export abstract class EmbeddedKafka implements RunningBrokers {
       earlierSeeds: () => this.#seeding.run(async () => {}),
       onProduce: () => this.content.records.inputTopics.add(name),
       onRead: () => this.#warnings.noteRead(name),
-      seededSchemas: () => this.content.baseline.schemas.get(name),
+      bindings: () => this.content.baseline.bindings,
       running: () => this.#parts.running,
       usable: () => this.#parts.usable,
       clock: this.pacing,
@@ -736,6 +737,12 @@ export abstract class EmbeddedKafka implements RunningBrokers {
     return this.#hasServedCommand
   }
 
+  /** Reports the schemas that seeds have bound to topics, now and after each seed. */
+  watchBindings(listener: (bindings: TopicBindings) => void): void {
+    this.content.onBindings = () => listener(this.content.baseline.bindings)
+    this.content.onBindings()
+  }
+
   /** Opens the schema registry's port, if enabled. @throws Error with a user-facing message */
   protected async openRegistry(options: BrokerOptions, reach: RegistryReach = {}): Promise<void> {
     this.registry = await openRegistry(options, this.#parts, reach)
@@ -784,6 +791,7 @@ export abstract class EmbeddedKafka implements RunningBrokers {
       observe: () => instruments.observe(),
       record: () => instruments.record(),
       schemas: () => instruments.schemas.get(),
+      bindings: () => this.content.baseline.bindings,
       deliveries: this.#groups.deliveries,
       nowMs: () => this.#nowMs,
       logger: instruments.logger,

@@ -158,8 +158,9 @@ export class Formats {
     source: SchemaSource,
     values: ValueWork['values'],
     message?: string,
+    isPlain = false,
   ): Promise<EncodedValues> {
-    return this.run(valueJob, { type, source, values, message })
+    return this.run(valueJob, { type, source, values, message, isPlain })
   }
 
   /**

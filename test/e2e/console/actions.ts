@@ -260,6 +260,7 @@ export const QUERIES: readonly string[] = [
   'search/groups',
   'search/records',
   'topics/{topic}/edited-record',
+  'topics/{topic}/serialize',
   'topics/{topic}/export',
   'topics/{topic}/last',
   'topics/{topic}/latest-values',

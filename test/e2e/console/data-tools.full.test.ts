@@ -6,6 +6,7 @@ import type { Page } from 'playwright-core'
 import { t } from '#tap'
 import { type RunningBroker, startBroker } from '../../../src/index.ts'
 import { assertMatch } from '../../support/assert-match.ts'
+import { fileWriter } from '../../support/schema-registry/schema-commands.ts'
 import { closeBrowser, openPage, screenshot } from './browser.ts'
 
 const ORDER = { type: 'record', name: 'Order', fields: [{ name: 'total', type: 'long' }] }
@@ -276,4 +277,28 @@ t.test('warns about a plain value in a topic with a subject, and marks it', asyn
   await dialog.getByText(/has the subject orders-value/).waitFor()
   await button(page, 'Produce anyway').click()
   t.match(await rowOf(page, 'no schema').textContent(), /plain/)
+})
+
+t.test("Produce uses a topic's key schema and its schema file", async (t) => {
+  const day = { name: 'day', type: { type: 'int', logicalType: 'date' } }
+  const file = fileWriter(t)('visit.avsc', { type: 'record', name: 'Visit', fields: [day] })
+  const schemas = { 'visits-key': { versions: [{ schema: '"string"' }] } }
+  const topics = { visits: { valueSchema: { file } } }
+  await using own = await startBroker({ controlPort: 0, seed: { schemas, topics } })
+  const page = await openPage(t, own.controlUrl!, 'topics/visits')
+  await button(page, 'Produce').first().click()
+  const dialog = page.getByRole('dialog')
+  await dialog.getByText(/Schema file .*visit.avsc/).waitFor()
+  await dialog.getByLabel('Value', { exact: true }).fill('{"day":"2027-07-01"}')
+  await dialog.getByLabel('Key', { exact: true }).fill('ada')
+  t.equal(await dialog.getByLabel('Key subject').inputValue(), 'visits-key')
+  await dialog.getByLabel('Key format').selectOption('Text')
+  await dialog.getByRole('button', { name: 'Produce' }).click()
+  await dialog.getByText(/has the subject visits-key/).waitFor()
+  await dialog.getByLabel('Key format').selectOption('Schema')
+  await dialog.getByRole('button', { name: 'Produce', exact: true }).click()
+  await rowOf(page, '2027-07-01').waitFor()
+  const [stored] = await own.topic('visits').records()
+  t.strictSame([stored!.decodedKey, stored!.valueBytes!.toString('hex')], ['ada', '90c802'])
+  await page.close()
 })

@@ -1,6 +1,7 @@
 import type { Network } from '../../../env/net/network.ts'
 import type { Random } from '../../../env/random.ts'
 import type { Clock } from '../../../env/time/clock.ts'
+import type { TopicBindings } from '../../record-io/schemas/topic-binding.ts'
 import type { Target } from '../discovery/target.ts'
 import type { Environment } from '../parsing/environment.ts'
 import type { Flag, Options, Value, ValueName } from '../parsing/options.ts'
@@ -18,6 +19,11 @@ export interface Connections {
   target(given: string | undefined): Promise<Target>
   /** Returns the control API of the cluster that {@link kafka} reaches, if it is specified or that of a local test broker. */
   findTestApi(): Promise<ControlClient | undefined>
+  /**
+   * Returns the schemas that the seeds of a local broker have bound to topics or, for any other cluster, those of the project file.
+   * @throws ProjectBindingsError
+   */
+  topicBindings(): Promise<TopicBindings>
   /** Returns the properties of `--command-config`. */
   readonly commandConfig: () => ClientProperties | undefined
   /** Connects to the cluster. A control URL changes only how the requests travel. */

@@ -8,10 +8,12 @@ import { isQuorumLost, LOST_QUORUM_TEXT } from '../../admin/quorum.ts'
 import { ActiveController } from '../../cluster-client/active-controller.ts'
 import { ClusterClient, UnreachableError } from '../../cluster-client/cluster-client.ts'
 import { clientSecurity } from '../../cluster-client/login/client-config.ts'
+import type { TopicBindings } from '../../record-io/schemas/topic-binding.ts'
 import { ALIAS_FILE, bootstrapAddresses } from '../discovery/bootstrap.ts'
 import { resolveControlToken } from '../discovery/control-token.ts'
 import { DEFAULT_ADDRESS } from '../discovery/default-address.ts'
 import { findBrokerByConsole } from '../discovery/local-brokers.ts'
+import { projectBindings } from '../discovery/project-bindings.ts'
 import { findProject } from '../discovery/project-discovery.ts'
 import { chooseTarget, NoBrokerError, type Target } from '../discovery/target.ts'
 import type { Environment } from '../parsing/environment.ts'
@@ -102,6 +104,12 @@ export class LazyConnections implements Connections {
     } = (await this.#target()).broker?.state ?? {}
     return isForTests && url ? new ControlClient(async () => ({ url, token })) : undefined
   }
+
+  readonly topicBindings = once(async (): Promise<TopicBindings> => {
+    if (this.#usesControlApi) return new Map((await this.#openRoute()).entry.bindings)
+    const entries = (await this.#target()).broker?.state.bindings
+    return entries === undefined ? projectBindings() : new Map(entries)
+  })
 
   /** Call this before {@link virtualMs}. */
   async findVirtualTime(): Promise<void> {

@@ -12,6 +12,7 @@ import type { LoginFiles } from '../../embedded/nodes/security/client-files.ts'
 import type { ProfileName } from '../../embedded/options/profiles.ts'
 import type { StricterSetting } from '../../embedded/seed/cleanup-hold.ts'
 import type { SeedDifference } from '../../embedded/seed/seed-comparison.ts'
+import type { BindingEntries } from '../../record-io/schemas/topic-binding.ts'
 import type { Environment } from '../parsing/environment.ts'
 import { findLockedDirectory } from './data-directory.ts'
 import type { BrokerProject } from './project-discovery.ts'
@@ -58,6 +59,8 @@ export interface BrokerState {
   /** The directory in which it was started. */
   readonly workingDirectory?: string | undefined
   readonly project?: BrokerProject | undefined
+  /** The schemas that its seeds have bound to topics. Undefined if other processes run the brokers. */
+  readonly bindings?: BindingEntries
   readonly differences?: readonly SeedDifference[]
   /** Whether a topic or a config has changed since the differences were found. */
   readonly isStale?: boolean

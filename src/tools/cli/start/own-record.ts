@@ -11,6 +11,7 @@ import { randomUuid, systemRandom } from '../../../env/random.ts'
 import { pause, systemClock } from '../../../env/time/clock.ts'
 import { BROKER_RECORD_FILE } from '../../../storage/file-names.ts'
 import { clientVariables } from '../../embedded/nodes/client-variables.ts'
+import type { TopicBindings } from '../../record-io/schemas/topic-binding.ts'
 import {
   BACKGROUND_VARIABLE,
   BrokerRecord,
@@ -51,6 +52,7 @@ export class OwnRecord {
   #directory: string | undefined
   #lock: DiskLock | undefined
   #published: BrokerState | undefined
+  #bindings: DataState = {}
   /** The data directory that has a copy of the record. */
   #data: string | undefined
   private readonly environment: Environment
@@ -123,6 +125,12 @@ export class OwnRecord {
     }
   }
 
+  /** Sets the bindings of the record, also before it is published. */
+  setBindings(bindings: TopicBindings, logger: Logger): void {
+    this.#bindings = { bindings: [...bindings] }
+    void this.refresh(async () => this.#bindings, logger)
+  }
+
   /** Lets this user's commands find the broker. */
   async publish(state: BrokerState, args: StartArguments): Promise<void> {
     // The parent of a multi-process cluster has the record.
@@ -135,7 +143,7 @@ export class OwnRecord {
       await this.#removeCrashed(state)
       await this.open()
       if (hasProjectData(args)) [this.#data] = dataDirectoriesOf(state)
-      this.#write({ ...state, warnings: this.#warnings })
+      this.#write({ ...state, ...this.#bindings, warnings: this.#warnings })
       if (this.#data !== undefined) void this.#repair()
     } catch (error) {
       // The state directory may be unwritable, as in a container. Explicit options still reach the broker.

@@ -99,6 +99,7 @@ export async function startAndPublish(
     const state = { ...record.stateOf(ports.startArguments, started), ...data }
     warnAbout(state, args, logger)
     markProjectData(args, logger)
+    started.testBrokers?.watchBindings((bindings) => record.setBindings(bindings, logger))
     await record.publish(state, args)
     reconciliation.follow(record, logger)
     return started

@@ -1,6 +1,8 @@
 import { HttpError, withBadRequestErrors } from '../../http/http-error.ts'
 import { type Route, route } from '../../http/route.ts'
 import { flag, integer, list, type Of, object, oneOf, text } from '../../http/schema.ts'
+import type { GeneratorSchema } from '../../record-io/generate/model.ts'
+import { PARTS } from '../../record-io/schemas/schema-id-evidence.ts'
 import { schemaSerializer } from '../../record-io/schemas/schema-serializer.ts'
 import { parseReference, requireNoOtherWriter } from '../../schema-registry/administration.ts'
 import {
@@ -13,9 +15,12 @@ import { RegistryError } from '../../schema-registry/registry-error.ts'
 import { registerReviewed } from '../../schema-registry/review.ts'
 import type { ConsoleContext } from '../context.ts'
 import { targetChanged } from '../target.ts'
+import { resolverOf } from '../topics/schema-routes.ts'
 import { checkSchema, comparison, formatSchema, type SchemaComparison } from './comparison.ts'
 import type { ExampleGenerator } from './example.ts'
+import type { SchemaExample } from './example-job.ts'
 import { subjectDetail, subjectsOverview } from './overview.ts'
+import { serializeText } from './serialize-text.ts'
 
 /** A schema version, optionally compared with another version. */
 export interface SchemaDetail extends SubjectSchema {
@@ -35,7 +40,7 @@ const NewSchema = object({
 
 export const schemasRoutes = (): readonly Route<ConsoleContext>[] => [
   ...viewRoutes(),
-  exampleRoute(),
+  ...exampleRoutes(),
   ...changeRoutes(),
 ]
 
@@ -69,20 +74,40 @@ const viewRoutes = (): readonly Route<ConsoleContext>[] => [
   }),
 ]
 
-function exampleRoute(): Route<ConsoleContext> {
+function exampleRoutes(): readonly Route<ConsoleContext>[] {
   let generator: Promise<ExampleGenerator> | undefined
-  return route({
-    method: 'GET',
-    path: '/schemas/{subject}/{version}/example',
-    handle: ({ context, params }) =>
-      withRegistry(context, async (registry) => {
-        const schema = await registry.version(params.subject!, params.version!)
-        const source = await registry.source(schema)
-        // The module contains the worker's script, which is large.
-        generator ??= import('./example.ts').then(({ ExampleGenerator }) => new ExampleGenerator())
-        return (await generator).generate({ type: schema.schemaType, source }, context.nowMs())
-      }),
-  })
+  const exampleOf = async (schema: GeneratorSchema, nowMs: number): Promise<SchemaExample> => {
+    // The module contains the worker's script, which is large.
+    generator ??= import('./example.ts').then(({ ExampleGenerator }) => new ExampleGenerator())
+    return (await generator).generate(schema, nowMs)
+  }
+  return [
+    route({
+      method: 'GET',
+      path: '/schemas/{subject}/{version}/example',
+      handle: ({ context, params }) =>
+        withRegistry(context, async (registry) => {
+          const schema = await registry.version(params.subject!, params.version!)
+          const source = await registry.source(schema)
+          return exampleOf({ type: schema.schemaType, source }, context.nowMs())
+        }),
+    }),
+    route({
+      method: 'GET',
+      path: '/topics/{topic}/example',
+      handle: ({ context, params }) =>
+        withRegistry(context, async (registry) => {
+          const choice = await resolverOf(context, params.topic!).resolve('value')
+          if (choice === undefined) return { problem: 'the topic has no schema' }
+          const { schema, source, message } = await schemaSerializer(
+            registry,
+            registry.formats,
+            choice,
+          )
+          return exampleOf({ type: schema.schemaType, source, message }, context.nowMs())
+        }),
+    }),
+  ]
 }
 
 const changeRoutes = (): readonly Route<ConsoleContext>[] => [
@@ -131,8 +156,11 @@ const changeRoutes = (): readonly Route<ConsoleContext>[] => [
   route({
     method: 'POST',
     path: '/schemas/{subject}/serialize',
-    body: object({ json: text() }, { version: integer(undefined, 1), message: text() }),
-    handle: ({ context, params, body: { json, ...choice } }) =>
+    body: object(
+      { json: text() },
+      { version: integer(undefined, 1), message: text(), part: oneOf(PARTS) },
+    ),
+    handle: ({ context, params, body: { json, part = 'value', ...choice } }) =>
       withRegistry(context, (registry) =>
         withBadRequestErrors(async () => {
           const target = { subject: params.subject!, ...choice }
@@ -142,10 +170,11 @@ const changeRoutes = (): readonly Route<ConsoleContext>[] => [
               registry.version(subject, version, { deleted: version !== 'latest' }),
             source: (schema) => registry.source(schema),
           }
-          const serializer = await schemaSerializer(schemas, registry.formats, target)
-          const warnings: string[] = []
-          const [bytes] = await serializer.serialize([json], (_, warning) => warnings.push(warning))
-          return { base64: bytes!.toString('base64'), ...(warnings.length > 0 && { warnings }) }
+          return serializeText(
+            await schemaSerializer(schemas, registry.formats, target),
+            json,
+            part,
+          )
         }),
       ),
   }),

@@ -134,7 +134,12 @@ async function readPage(
     direction: 'before',
     max: PAGE_ROWS,
   })
-  const page = await messagePage(context.brokers(), systemClock, query, previewRows(topic, filter))
+  const page = await messagePage(
+    context.brokers(),
+    systemClock,
+    query,
+    previewRows(context, topic, filter),
+  )
   const { before, after, starts, untested, warnings = [] } = page
   const available = partitions.filter((each) => each in starts)
   const offline = partitions.filter((each) => !(each in starts))

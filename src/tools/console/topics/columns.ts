@@ -1,14 +1,17 @@
 // The fields and headers that a table shows as columns.
 
 import { excerpt } from '../../../util/format.ts'
+import type { Json } from '../../../util/json.ts'
 import { list, type Of, object, oneOf, text } from '../../http/schema.ts'
 import { readableText } from '../../record-io/display/display-bytes.ts'
+import { readableTime } from '../../record-io/display/readable-times.ts'
 import {
   type DecodedParts,
   matchingFields,
   type RecordData,
 } from '../../record-io/display/record-filter.ts'
 import { textOf } from '../../record-io/values/operand.ts'
+import { TypedScalar } from '../../schema-registry/decoding/typed-json.ts'
 
 const MAX_CELL_LENGTH = 400
 
@@ -28,5 +31,10 @@ export function cellFinder(
     }
   }
   const findFields = matchingFields({ ...column, operator: 'exists' })
-  return (record, decoded) => joined(findFields(record, decoded).map(textOf))
+  return (record, decoded) => joined(findFields(record, decoded).map(cellText))
+}
+
+function cellText(field: Json): string {
+  const text = textOf(field)
+  return (field instanceof TypedScalar ? readableTime(field.type, text) : undefined) ?? text
 }

@@ -34,7 +34,7 @@ import {
   type ExportedSchema,
 } from '../../record-io/schemas/exported-schemas.ts'
 import { schemaSerializer } from '../../record-io/schemas/schema-serializer.ts'
-import { topicSubject } from '../../record-io/schemas/topic-schemas.ts'
+import { isFileSchema } from '../../record-io/schemas/topic-binding.ts'
 import { TopicSerializers } from '../../record-io/schemas/topic-serializers.ts'
 import { objectAt } from '../../record-io/values/record-seed.ts'
 import { refuseExpiries } from '../../record-io/write/expiry.ts'
@@ -46,6 +46,7 @@ import { settleToken } from '../../record-io/write/unconfirmed-rows.ts'
 import type { SerializerAdvice } from '../../record-io/write/validation-advice.ts'
 import { RegistryError } from '../../schema-registry/registry-error.ts'
 import type { ConsoleContext } from '../context.ts'
+import { resolverOf } from './schema-routes.ts'
 
 const FILE_LIMITS = { ...UPLOAD_LIMITS, fileBytes: 256 * MIB }
 const SLICE_LENGTH = 64 * 1024
@@ -161,7 +162,12 @@ async function importFile(
   const serializers = await importSerializers(context, topic, read({}), body)
   const { value: serializer } = serializers
   const open = (isPreview: boolean): RecordSource =>
-    read({ hasSchema: serializer !== undefined, isPreview, onLayout })
+    read({
+      hasSchema: serializer !== undefined,
+      decodesAvro: serializer !== undefined,
+      isPreview,
+      onLayout,
+    })
   try {
     const rows = cancellable(open(false), signal)
     const source = serializers.apply(rows)
@@ -193,12 +199,21 @@ async function importSerializers(
 ): Promise<TopicSerializers> {
   const registry = await context.schemas()
   try {
-    return await TopicSerializers.open(rows, async (part) => {
-      const named = part === 'value' ? valueSubject : undefined
-      const subject = named ?? (skipSchemas ? undefined : await topicSubject(registry, topic, part))
-      if (subject === undefined) return undefined
-      const open = () => schemaSerializer(registry, registry.formats, { subject })
-      return { isNamed: named !== undefined, open }
+    const unnamed = skipSchemas ? null : undefined
+    const value = valueSubject === undefined ? unnamed : { subject: valueSubject }
+    return await TopicSerializers.open(rows, {
+      resolver: resolverOf(context, topic, { key: unnamed, value }),
+      formats: registry.formats,
+      open: (schema) => schemaSerializer(registry, registry.formats, schema),
+      refuse: (problem, part, schema) => {
+        const serialize =
+          part === 'value' && !isFileSchema(schema)
+            ? ` To serialize them, set Value subject to ${schema.subject}.`
+            : ''
+        return badRequest(
+          `${problem}. To store the bytes unchanged, select Skip schemas.${serialize}`,
+        )
+      },
     })
   } catch (error) {
     throw error instanceof RegistryError && error.status < 500

@@ -15,7 +15,12 @@ import {
   text,
 } from '../../http/schema.ts'
 import { byteConditionsOf, byteFilter } from '../../record-io/display/byte-filter.ts'
-import { decodedParts, type EncodedRow, encodedRow } from '../../record-io/display/decoded-rows.ts'
+import {
+  decodedParts,
+  type EncodedRow,
+  encodedRow,
+  hasSchemaFile,
+} from '../../record-io/display/decoded-rows.ts'
 import { obstacleFinder } from '../../record-io/display/filter-obstacle.ts'
 import type { StoredRecord } from '../../record-io/display/message-row.ts'
 import {
@@ -37,7 +42,7 @@ import { limitedFilter } from './limited-filter.ts'
 import { MAX_PREVIEW_BYTES, type MatchedRow, type PageQuery } from './message-page.ts'
 import { DESERIALIZERS, type Deserializers } from './standard-deserializers.ts'
 
-export type ReadContext = Pick<ConsoleContext, 'brokers' | 'schemas' | 'logger'>
+export type ReadContext = Pick<ConsoleContext, 'brokers' | 'schemas' | 'bindings' | 'logger'>
 
 export const MAX_ROWS = 1000
 
@@ -105,7 +110,7 @@ export async function queryOf(
   await withBadRequestErrors(() =>
     compileFilter(columns.map((each) => ({ ...each, operator: 'exists' }))),
   )
-  const decodesAll = isDeserialized(topic, deserializers)
+  const decodesAll = isDeserialized(topic, deserializers) || hasSchemaFile(context, topic)
   // A regular expression has to run under the filter's time limit.
   const firstPattern = conditions.findIndex(({ operator }) => operator === 'matches')
   const unlimited = firstPattern < 0 ? conditions : conditions.slice(0, firstPattern)
@@ -141,19 +146,21 @@ const compileFilter = (conditions: readonly Condition[]) =>
   limitedFilter(conditions, new TypeMismatches())
 
 export const displayedRow = (
+  context: ReadContext,
   topic: string,
   stored: StoredRecord,
   deserializers: Deserializers | undefined,
   maxBytes: number,
 ): EncodedRow =>
   withDeserialized(
-    encodedRow(stored, maxBytes),
+    encodedRow(stored, maxBytes, hasSchemaFile(context, topic)),
     deserialize(topic, stored.record, deserializers),
     maxBytes,
   )
 
 /** Returns a function that converts a record to a table row, with its matches and the cells of its columns. */
 export function previewRows(
+  context: ReadContext,
   topic: string,
   request: Pick<PageRequest, 'conditions' | 'deserializers' | 'columns'>,
 ): (stored: StoredRecord, decoded?: DecodedParts) => EncodedRow & MatchedRow {
@@ -161,7 +168,7 @@ export function previewRows(
   const findMatches = matchFinder(conditions, compileFilter)
   const findCells = columns.map(cellFinder)
   return (stored, decoded) => {
-    const row = displayedRow(topic, stored, deserializers, MAX_PREVIEW_BYTES)
+    const row = displayedRow(context, topic, stored, deserializers, MAX_PREVIEW_BYTES)
     return {
       ...row,
       ...(conditions.length > 0 && { matches: findMatches(stored.record, decoded) }),

@@ -26,6 +26,7 @@ import { FilteredReader, lackingKeysWarning } from './filtered-reader.ts'
 import { type PageQuery, requireLeaders } from './message-page.ts'
 import type { PartitionReader } from './partition-reader.ts'
 import { type Offsets, readable } from './positions.ts'
+import { resolverOf } from './schema-routes.ts'
 
 /** The summary of a selection, shown for confirmation. */
 export interface ResendPreview {
@@ -141,8 +142,13 @@ export async function resendConfirmed(
     resume,
     advise: (token) => `enter the resume token ${token}`,
     nowMs,
+    schemas: {
+      resolverOf: (topic) => resolverOf(context, topic),
+      formats: async () => (await registry()).formats,
+    },
   })
-  const { targets, warnings } = plan
+  const { targets } = plan
+  const warnings = [...plan.warnings, ...plan.plainData]
   if (warnings.length > 0 && !ignoreWarnings) return { warnings }
   await plan.write({ producer: await context.admin.initProducerId(null) })
   return { resent: targets, warnings }

@@ -44,6 +44,7 @@ import {
 import { readable } from './positions.ts'
 import { recordStates } from './record-states.ts'
 import { planEdited, resendConfirmed, selectForResend } from './resend.ts'
+import { schemaRoutes } from './schema-routes.ts'
 import { topicDetail, topicsOverview } from './topic-views.ts'
 
 /** Maximum for "last N messages". */
@@ -106,7 +107,7 @@ const messageRoutes = (): readonly Route<ConsoleContext>[] => [
       })
       const brokers = context.brokers()
       const query = await queryOf(context, params.topic!, body)
-      const rowOf = previewRows(query.topic, body)
+      const rowOf = previewRows(context, query.topic, body)
       const read = () => messagePage(brokers, systemClock, query, rowOf)
       const page = await pollForRecords(systemClock, read, body.waitMs ?? 0, () => isAbandoned)
       // A poll for new records sees too few of them to judge a filter.
@@ -167,7 +168,7 @@ const messageRoutes = (): readonly Route<ConsoleContext>[] => [
         })
       const maxBytes = query.bytes ?? DETAIL_BYTES
       if (found !== undefined) {
-        const row = displayedRow(params.topic!, found, query, maxBytes)
+        const row = displayedRow(context, params.topic!, found, query, maxBytes)
         return (await decodedRows(context, params.topic!, [row], maxBytes))[0]
       }
       const message = `Partition ${params.topic}-${partition} has no record at offset ${offset}. It may have been deleted.`
@@ -218,6 +219,7 @@ const recordRoutes = (): readonly Route<ConsoleContext>[] => [
     },
   }),
   ...importRoutes(),
+  ...schemaRoutes(),
   // Returns as many records as fit in one response, as JSON Lines.
   route({
     method: 'POST',

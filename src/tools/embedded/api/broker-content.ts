@@ -53,6 +53,7 @@ import type { ServerFaults } from '../nodes/server-faults.ts'
 import type { CleanupHold } from '../seed/cleanup-hold.ts'
 import { withClonesFirst, withoutClonedSettings } from '../seed/clone-precedence.ts'
 import { type ClonedSeed, isClone, type LoadedSeed } from '../seed/loaded-seed.ts'
+import { bindingsOf } from '../seed/seed-bindings.ts'
 import { SeedLoader, type SeedLoaderOptions } from '../seed/seed-loader.ts'
 import { type RecordRun, TransactionWriter } from '../seed/seed-transactions.ts'
 import type { ResetOptions } from './running-broker.ts'
@@ -114,6 +115,8 @@ export interface RestoreResult {
 export class BrokerContent {
   /** Whether a reset saves the previous state, which costs time and disk space. */
   isUndoEnabled = false
+  /** Called when the baseline's bindings may have changed. */
+  onBindings: (() => void) | undefined
   readonly records: TestRecords
   readonly #admin: Admin
   readonly #undo: UndoStore
@@ -144,7 +147,7 @@ export class BrokerContent {
       groups: new Set(),
       clonedTopics: new Set(),
       createdTopics: new Set(),
-      schemas: new Map(),
+      bindings: new Map(),
       open: [],
     }
   }
@@ -165,6 +168,7 @@ export class BrokerContent {
       this.#afterReset = undefined
     }
     this.#baseline = baseline
+    this.onBindings?.()
     this.#dueReset ??= reset
   }
 
@@ -256,17 +260,11 @@ export class BrokerContent {
       for (const groupId of Object.keys({ ...groups, ...shareGroups }))
         this.records.positioned(groupId)
     }
-    const schemas = new Map(this.#baseline.schemas)
-    for (const [name, topic] of seeds.flatMap(({ topics }) => Object.entries(topics ?? {}))) {
-      const earlier = schemas.get(name)
-      schemas.set(name, {
-        keySchema: topic?.keySchema === undefined ? earlier?.keySchema : topic.keySchema,
-        valueSchema: topic?.valueSchema === undefined ? earlier?.valueSchema : topic.valueSchema,
-      })
-    }
+    const bindings = bindingsOf(seeds, this.#baseline.bindings)
     const cloned = seeds.filter(isClone).flatMap(({ topics = {} }) => Object.keys(topics))
     const clonedTopics = new Set([...this.#baseline.clonedTopics, ...cloned])
-    this.#baseline = { ...this.#baseline, schemas, clonedTopics }
+    this.#baseline = { ...this.#baseline, bindings, clonedTopics }
+    this.onBindings?.()
   }
 
   /**
@@ -474,7 +472,9 @@ export class BrokerContent {
   #loader(options?: Pick<SeedLoaderOptions, 'deferOpen'>): SeedLoader {
     const { running, clocks, registry } = this.options
     const nowMs = clocks.clock.now
-    return new SeedLoader({ running: running(), admin: this.#admin, nowMs, registry, ...options })
+    const { bindings } = this.#baseline
+    const admin = this.#admin
+    return new SeedLoader({ running: running(), admin, nowMs, registry, bindings, ...options })
   }
 
   /** @param mayCopy whether to take a snapshot, unless the data is too large */

@@ -1,15 +1,12 @@
-import type { Logger } from '../../../env/logger.ts'
 import { isArray, isObject, type Json, parseJson } from '../../../util/json.ts'
 import type { RecordView } from '../../admin/views.ts'
-import { decodedParts } from '../../record-io/display/decoded-rows.ts'
-import {
-  InvalidValueError,
-  type SchemaChoice,
-  schemaSerializer,
-} from '../../record-io/schemas/schema-serializer.ts'
+import { type DecodingContext, decodedParts } from '../../record-io/display/decoded-rows.ts'
+import { InvalidValueError, schemaSerializer } from '../../record-io/schemas/schema-serializer.ts'
+import { serializeListed } from '../../record-io/schemas/serialized-list.ts'
+import { isFileSchema, type TopicSchema } from '../../record-io/schemas/topic-binding.ts'
 import { plainValue } from '../../record-io/values/exact-records.ts'
 import type { RecordSeed } from '../../record-io/values/record-seed.ts'
-import { isBytes, jsonTextOf } from '../../record-io/values/seed-value.ts'
+import { isBytes } from '../../record-io/values/seed-value.ts'
 import type { SchemaRegistry } from '../../schema-registry/registry.ts'
 
 /** Maximum number of records in one decoding job. */
@@ -21,34 +18,28 @@ const CHUNK_RECORDS = 2000
  */
 export async function serializeRecords(
   registry: SchemaRegistry,
-  schema: SchemaChoice,
+  schema: TopicSchema,
   part: 'key' | 'value',
   records: readonly RecordSeed[],
   onWarning: (message: string) => void,
 ): Promise<readonly RecordSeed[]> {
-  const result = records.map((record) => ({ ...record }))
-  const pending = result
-    .map((record, i) => ({ record, at: `records[${i}].${part}` }))
-    .filter(({ record }) => !isBytes(record[part]))
-  if (pending.length === 0) return records
+  if (records.every((record) => isBytes(record[part]))) return records
   const serializer = await schemaSerializer(registry, registry.formats, schema)
+  const placeOf = (index: number): string => `records[${index}].${part}`
+  const warn = (at: string, warning: string): void => onWarning(`${at}: ${warning}`)
   try {
-    const values = await serializer.serialize(
-      pending.map(({ record, at }) => jsonTextOf(at, record[part], '-0')),
-      (i, warning) => onWarning(`${pending[i]!.at}: ${warning}`),
-    )
-    for (const [i, { record }] of pending.entries()) record[part] = values[i]!
-    return result
+    return (await serializeListed(records, part, serializer, placeOf, warn)).records
   } catch (error) {
     if (!(error instanceof InvalidValueError)) throw error
-    const message = `${pending[error.index]!.at} does not match subject ${schema.subject}: ${error.message}. To write it without the schema, pass bytes`
+    const name = isFileSchema(schema) ? schema.file : `subject ${schema.subject}`
+    const message = `${placeOf(error.index)} does not match ${name}: ${error.message}. To write it without the schema, pass bytes`
     throw new TypeError(message, { cause: error })
   }
 }
 
-/** Adds `decodedKey` and `decodedValue` to the records of a topic that reference a schema. */
+/** Adds `decodedKey` and `decodedValue` to the records of a topic that have a schema. */
 export async function decodeRecords<R extends RecordView>(
-  context: { readonly schemas: () => Promise<SchemaRegistry>; readonly logger: Logger },
+  context: DecodingContext,
   topic: string,
   records: readonly R[],
 ): Promise<readonly R[]> {

@@ -6,10 +6,15 @@ import type { RecordQuery, RecordView } from '../../admin/views.ts'
 import { unavailableError, waitForNewLeaders } from '../../diagnostics/inspect/leader-state.ts'
 import { InspectedTopic } from '../../diagnostics/inspect/topics.ts'
 import type { LocalBrokers } from '../../diagnostics/local-broker.ts'
+import {
+  type SchemaOverride,
+  SchemaResolver,
+  type TopicBindings,
+} from '../../record-io/schemas/topic-binding.ts'
+import { hasSubject } from '../../record-io/schemas/topic-schemas.ts'
 import { checkRecord, objectAt, type RecordSeed } from '../../record-io/values/record-seed.ts'
 import type { LazyRegistry } from '../../schema-registry/lazy-registry.ts'
 import { SCHEMAS_TOPIC } from '../../schema-registry/model.ts'
-import { unlessAbsent } from '../../schema-registry/registry-error.ts'
 import { IncompleteResultError } from '../checks/incomplete-result-error.ts'
 import { RECORD_QUERY, type UsageChecks } from '../checks/usage-checks.ts'
 import { SeedLoader } from '../seed/seed-loader.ts'
@@ -31,7 +36,7 @@ export interface TestTopicOptions {
   readonly earlierSeeds: () => Promise<void>
   readonly onProduce: () => void
   readonly onRead: () => void
-  readonly seededSchemas: () => TopicSchemas | undefined
+  readonly bindings: () => TopicBindings
   readonly running: () => LocalBrokers
   /** Like {@link running}. @throws BrokerFailedError if a broker has failed */
   readonly usable: () => LocalBrokers
@@ -39,6 +44,17 @@ export interface TestTopicOptions {
   readonly clock: Clock
   /** The logical time, used for record timestamps. */
   readonly nowMs: () => number
+}
+
+/** @throws TypeError */
+function overrideOf(schemas: TopicSchemas, part: 'key' | 'value'): SchemaOverride {
+  const option = `${part}Schema` as const
+  const given = schemas[option]
+  if (given === undefined || given === null) return given
+  if (typeof given === 'string') return { subject: given }
+  if (typeof objectAt(option, given, ['subject', 'version', 'message']).subject === 'string')
+    return given
+  throw new TypeError(`${option}.subject must be a subject name`)
 }
 
 /** A topic handle that can also produce records. */
@@ -86,10 +102,11 @@ export class TestTopic extends InspectedTopic implements TestedTopic {
 
   /** Adds the decoded keys and values to records of this topic. */
   async decode<R extends RecordView>(records: readonly R[]): Promise<readonly R[]> {
-    const { schemas, logger } = this.options.instruments
-    if (!this.#hasRegistry) return records
+    const { bindings, instruments } = this.options
+    if (!this.#hasRegistry && !bindings().has(this.name)) return records
     const { decodeRecords } = await import('./record-schemas.ts')
-    return decodeRecords({ schemas: () => schemas.get(), logger }, this.name, records)
+    const schemas = () => instruments.schemas.get()
+    return decodeRecords({ schemas, bindings, logger: instruments.logger }, this.name, records)
   }
 
   produce(...records: readonly (RecordSeed | string)[]): Promise<void> {
@@ -128,20 +145,18 @@ export class TestTopic extends InspectedTopic implements TestedTopic {
     part: 'key' | 'value',
     records: readonly RecordSeed[],
   ): Promise<readonly RecordSeed[]> {
-    const { schemas, seededSchemas, instruments } = this.options
-    const option = `${part}Schema` as const
-    const isImplied = schemas[option] === undefined
-    const given = isImplied ? seededSchemas()?.[option] : schemas[option]
-    const selected = given === undefined ? `${this.name}-${part}` : given
-    if (selected === null || (isImplied && !this.#hasRegistry)) return records
-    const schema = typeof selected === 'string' ? { subject: selected } : selected
-    if (typeof objectAt(option, schema, ['subject', 'version', 'message']).subject !== 'string') {
-      throw new TypeError(`${option}.subject must be a subject name`)
-    }
+    const { schemas, bindings, instruments } = this.options
+    const resolver = new SchemaResolver({
+      topic: this.name,
+      binding: bindings().get(this.name),
+      overrides: { [part]: overrideOf(schemas, part) },
+      hasSubject: async (subject) =>
+        this.#hasRegistry && hasSubject(await instruments.schemas.get(), subject),
+    })
+    const schema = await resolver.resolve(part)
+    if (schema === undefined) return records
     const { serializeRecords } = await import('./record-schemas.ts')
     const registry = await instruments.schemas.get()
-    // A restore or a deletion may also have removed the subject that a seed specified.
-    if (isImplied && !(await unlessAbsent(registry.versions(schema.subject)))) return records
     const onWarning = (message: string): void =>
       instruments.checks.warn(`Topic ${this.name}, ${message}`)
     return serializeRecords(registry, schema, part, records, onWarning)

@@ -1,10 +1,10 @@
 import { ConfigResourceType } from '../../../metadata/config/resource.ts'
 import type { LocalBrokers } from '../../diagnostics/local-broker.ts'
+import type { TopicBindings } from '../../record-io/schemas/topic-binding.ts'
 import { SCHEMAS_TOPIC } from '../../schema-registry/model.ts'
 import { EMPTY_IMAGE, groupIdsOf, type Image } from '../image/image.ts'
 import type { BrokerSnapshot } from '../image/snapshot.ts'
 import { isClone, type LoadedSeed } from '../seed/loaded-seed.ts'
-import type { TopicSeed } from '../seed/seed.ts'
 import type { RecordRun } from '../seed/seed-transactions.ts'
 import { captureTopic, resourceConfigs } from './capture.ts'
 import { RestoreError } from './restore-error.ts'
@@ -36,8 +36,8 @@ export interface Baseline {
   readonly clonedTopics: ReadonlySet<string>
   /** Names of the topics that seeds have created. */
   readonly createdTopics: ReadonlySet<string>
-  /** The subjects that seeds have specified, by topic. */
-  readonly schemas: ReadonlyMap<string, Pick<TopicSeed, 'keySchema' | 'valueSchema'>>
+  /** The schemas that seeds have bound to topics. */
+  readonly bindings: TopicBindings
   /** The open transactions that seeds have started on this broker. */
   readonly open: readonly RecordRun[]
 }

@@ -10,6 +10,7 @@ import type { RequestJournal } from '../../diagnostics/journal.ts'
 import type { LocalBrokers } from '../../diagnostics/local-broker.ts'
 import type { BrokerMetrics } from '../../diagnostics/metrics/broker-metrics.ts'
 import type { HttpError } from '../../http/http-error.ts'
+import type { TopicBindings } from '../../record-io/schemas/topic-binding.ts'
 import type { SchemaRegistry } from '../../schema-registry/registry.ts'
 import type { RestoreResult } from '../api/broker-content.ts'
 import type { CommandRequests } from '../api/command-requests.ts'
@@ -83,6 +84,8 @@ export interface ControlContext {
   readonly record: () => void
   /** Returns the registry of the schemas in `_schemas`. */
   readonly schemas: () => Promise<SchemaRegistry>
+  /** Returns the schemas that seeds have bound to topics. */
+  readonly bindings: () => TopicBindings
   /** The delivery state of share group records. */
   readonly deliveries: ShareDeliveries
   /** The logical time, used for record timestamps. */

@@ -26,6 +26,7 @@ import { checkSecurity } from '../options/security-options.ts'
 import { refuseMisspeltSetting } from '../options/setting-names.ts'
 import { LATEST_VERSION, type SubjectSeeds, schemaContent } from '../seed/schema-seed.ts'
 import type { Seed } from '../seed/seed.ts'
+import { SCHEMA_FIELDS, subjectOf } from '../seed/seed-bindings.ts'
 import type { ProjectOptions } from './project.ts'
 
 const DIRECTORY_SETTING = /^(metadata\.)?log\.dirs?$/
@@ -81,8 +82,8 @@ export async function checkProjectSeed(
   const subjects = new Set([...earlier, seed].flatMap(({ schemas = {} }) => Object.keys(schemas)))
   for (const [topic, each] of Object.entries(seed.topics ?? {})) {
     checkAt(`topics.${topic}`, () => requireTopicName(topic))
-    for (const key of ['keySchema', 'valueSchema'] as const) {
-      checkAt(`topics.${topic}.${key}`, () => checkSubjectName(each?.[key] ?? undefined, subjects))
+    for (const key of SCHEMA_FIELDS) {
+      checkAt(`topics.${topic}.${key}`, () => checkSubjectName(subjectOf(each?.[key]), subjects))
     }
     for (const [name, value] of configTexts(each?.configs ?? {})) {
       checkAt(`topics.${topic}.configs.${name}`, () => checkTopicConfig(table, name, value))

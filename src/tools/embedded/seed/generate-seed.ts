@@ -49,7 +49,7 @@ export function checkGenerate(
   }
   if (randomSeed !== undefined) requireRange(`${at}.randomSeed`, randomSeed, 0, MAX_RANDOM_SEED)
   if (template === undefined && !topic.valueSchema) {
-    throw invalidKey(at, 'requires a template, or a subject as the valueSchema of the topic')
+    throw invalidKey(at, 'requires a template, or a valueSchema in the topic')
   }
   if (startTime !== undefined && startTime !== 'now' && timestampMs(startTime) === undefined) {
     throw invalidKey(`${at}.startTime`, 'must be now, epoch milliseconds or an ISO 8601 date')

@@ -10,6 +10,8 @@ import type { SeedVersions } from './subject-updates.ts'
 export interface LoadedSeed extends Seed {
   /** The records of a data file, which are parsed again when they are written. */
   readonly records?: RecordImport
+  /** Reads that data file, whose topics may have schemas. */
+  readonly dataFile?: RecordSource
   /** The records, committed offsets and schemas of a clone, whose topics and groups the seed lists. */
   readonly clone?: { readonly image: Image; readonly subjects: readonly CopiedSubject[] }
   /** The content of each topic's `file`. */

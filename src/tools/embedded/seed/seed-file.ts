@@ -12,8 +12,9 @@ import { importCommand } from '../../record-io/write/import-command.ts'
 import { RecordImport } from '../../record-io/write/record-import.ts'
 import { contentDigest } from './digests.ts'
 import { type LoadedSeed, locateIn } from './loaded-seed.ts'
-import { hasSchemaFiles } from './schema-seed.ts'
+import { hasSchemaFiles, schemaPathOf } from './schema-seed.ts'
 import { checkSeed, type Seed, type TopicSeed } from './seed.ts'
+import { namesSchemaFile, SCHEMA_FIELDS } from './seed-bindings.ts'
 import { jsonOutline, withLine } from './seed-lines.ts'
 import { directoryOf, diskStorage, pathIn, requireFile, type SeedStorage } from './seed-storage.ts'
 import { parseYaml, type YamlSeed } from './seed-yaml.ts'
@@ -120,7 +121,9 @@ function isCloneFile(path: string, storage: SeedStorage): boolean {
 /** Tests whether a seed names data files or schema files. */
 export const namesFiles = ({ topics = {}, schemas }: Seed): boolean =>
   Object.values(topics).some(
-    (topic) => (topic?.file ?? templateFileOf(topic?.generate ?? {})) !== undefined,
+    (topic) =>
+      (topic?.file ?? templateFileOf(topic?.generate ?? {})) !== undefined ||
+      namesSchemaFile(topic),
   ) || hasSchemaFiles(schemas)
 
 /**
@@ -163,10 +166,32 @@ export async function withFiles(
       loaded.schemas = await schemaFiles.resolve()
       loaded.locate = (problem) => locateIn(seed, schemaFiles.withFile(problem))
     }
+    refuseFilesAsSubjects(loaded, directory, storage)
+    if (Object.values(seed.topics ?? {}).some(namesSchemaFile)) {
+      const { withBoundFiles } = await import('./bound-files.ts')
+      loaded.topics = await withBoundFiles(seed, directory, storage)
+    }
     return Object.defineProperty(loaded, LOADED, { value: true })
   } catch (error) {
     if (error instanceof TypeError) error.message = locateIn(seed, error)
     throw error
+  }
+}
+
+/** A subject can be named like a file, so a string is always a subject. @throws TypeError */
+function refuseFilesAsSubjects(seed: Seed, directory: string, storage: SeedStorage): void {
+  for (const [name, topic] of Object.entries(seed.topics ?? {})) {
+    for (const field of SCHEMA_FIELDS) {
+      const schema = topic?.[field]
+      if (typeof schema !== 'string' || !schemaPathOf({ schema })) continue
+      if (Object.hasOwn(seed.schemas ?? {}, schema) || !storage.open(pathIn(directory, schema)))
+        continue
+      const text = JSON.stringify(schema)
+      throw errorAt(
+        `topics.${name}.${field}`,
+        `${schema} is a file. For data without a schema id, write { file: ${text} }. For a subject with that name, write { subject: ${text} }`,
+      )
+    }
   }
 }
 
@@ -299,11 +324,12 @@ export async function parseSeed(
         ...(warnings.length > 0 && { warnings }),
       }
     }
-    const records = await RecordImport.read(dataFile(content, format, at, topic, limits))
+    const source = dataFile(content, format, at, topic, limits)
+    const records = await RecordImport.read(source)
     const topics = Object.fromEntries([...records.summaries.keys()].map((name) => [name, null]))
     const digest = lazyDigest(content)
     const fileDigests = new Map(Object.keys(topics).map((name) => [name, digest]))
-    return { topics, records, fileDigests, locate }
+    return { topics, records, dataFile: source, fileDigests, locate }
   } catch (error) {
     throw new TypeError(locate(error as Error) + advice, { cause: error })
   }

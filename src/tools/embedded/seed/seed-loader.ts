@@ -12,6 +12,7 @@ import { commitsOf } from '../../admin/offsets-by-topic.ts'
 import type { OffsetToCommit } from '../../admin/views.ts'
 import type { LocalBrokers } from '../../diagnostics/local-broker.ts'
 import type { SourceRecord } from '../../record-io/read/record-source.ts'
+import type { TopicBindings } from '../../record-io/schemas/topic-binding.ts'
 import { prepareRecord } from '../../record-io/write/produce-records.ts'
 import { type ImportTopic, RecordImport } from '../../record-io/write/record-import.ts'
 import type { TopicConfigs } from '../../record-io/write/record-summary.ts'
@@ -23,8 +24,10 @@ import { DeclaredState } from './declared-state.ts'
 import { type LoadedSeed, locateIn } from './loaded-seed.ts'
 import { mergeConfigs, withoutMergedConfigs } from './merged-configs.ts'
 import { keepPartitionCounts } from './partition-changes.ts'
+import { type ResolvedTopic, resolveTopic, withTopicFiles } from './resolved-topics.ts'
 import { ALL_CONTEXTS } from './schema-seed.ts'
 import type { GroupSeed, Seed, ShareGroupSeed, TopicRecordSeed, TopicSeed } from './seed.ts'
+import { bindingsOf, fileBindingsOf } from './seed-bindings.ts'
 import { SeedRecord } from './seed-record.ts'
 import { SeedRetention } from './seed-retention.ts'
 import type { SeedSerializer } from './seed-serializer.ts'
@@ -34,9 +37,9 @@ import { type RecordRun, runsOf, TransactionWriter } from './seed-transactions.t
 import { shareGroupsWarning } from './share-groups-warning.ts'
 import { registerSubjects } from './subject-registration.ts'
 import { SubjectUpdates } from './subject-updates.ts'
-import { withTopicSubjects } from './topic-subjects.ts'
 
 type Topics = readonly (readonly [name: string, seed: TopicSeed | null])[]
+type ResolvedTopics = ReadonlyMap<string, ResolvedTopic>
 
 export interface SeedLoaderOptions {
   readonly running: LocalBrokers
@@ -45,6 +48,8 @@ export interface SeedLoaderOptions {
   readonly nowMs: () => number
   /** Required if the seed uses schemas. */
   readonly registry?: () => Promise<SchemaRegistry>
+  /** The schemas that earlier seeds have bound to topics. */
+  readonly bindings?: TopicBindings
   /** Receives the open transactions, which the caller then writes (default: the loader does). */
   readonly deferOpen?: ((run: RecordRun) => void) | undefined
   /** Leaves schema validation to the broker. The check in advance reads all schemas. */
@@ -65,10 +70,12 @@ export interface SeedInput {
 export class SeedLoader {
   /** The topics that earlier seeds of this loader have created. */
   readonly #created = new Set<string>()
+  #bindings: TopicBindings | undefined
   private readonly options: SeedLoaderOptions
 
   constructor(options: SeedLoaderOptions) {
     this.options = options
+    this.#bindings = options.bindings
   }
 
   /** Reads a seed's records while the broker serves clients. A worker thread generates them. @throws like {@link apply} */
@@ -102,6 +109,7 @@ export class SeedLoader {
     if (seeds.length === 0) return []
     const { running, admin } = this.options
     const { metadata } = running.services
+    this.#bindings = fileBindingsOf(seeds)
     const record = new SeedRecord(running)
     const applied = new AppliedSubjects(record)
     await running.waitForGroupsLoaded()
@@ -125,6 +133,7 @@ export class SeedLoader {
         )
       }
       for (const seed of seeds) {
+        this.#bindings = bindingsOf([seed], this.#bindings)
         const absent = {
           ...seed,
           topics: withoutMergedConfigs(seed, merged),
@@ -212,23 +221,22 @@ export class SeedLoader {
   }
 
   async #read(given: LoadedSeed, unfilled: Topics, usesWorker: boolean): Promise<SeedInput> {
-    const topics = await this.#withSubjects(given, unfilled)
-    const seed = { ...given, topics: Object.fromEntries(topics) }
+    const seed = withTopicFiles(given)
+    const topics = await this.#resolveSchemas(seed, unfilled)
     const serializer = await this.#serializer(seed, topics)
     const listed = await listedRecords(topics, serializer)
+    if (seed.records !== undefined && serializer === undefined)
+      return { serializer, listed, warnings: [], records: seed.records }
+    const nowMs = this.options.nowMs()
     const { source, warnings } = await allRecords(
       listed,
+      topics,
       seed,
       serializer,
-      this.options.nowMs(),
+      nowMs,
       usesWorker,
     )
-    return {
-      serializer,
-      listed,
-      warnings,
-      records: seed.records ?? (await RecordImport.read(source)),
-    }
+    return { serializer, listed, warnings, records: await RecordImport.read(source) }
   }
 
   async #apply(
@@ -360,24 +368,26 @@ export class SeedLoader {
     return registry?.subjects({ subjectPrefix: ALL_CONTEXTS, deleted: true }) ?? []
   }
 
-  async #withSubjects(seed: LoadedSeed, topics: Topics): Promise<Topics> {
+  async #resolveSchemas(seed: LoadedSeed, topics: Topics): Promise<ResolvedTopics> {
     const { running, registry, actsAsProducer } = this.options
-    if (actsAsProducer) return topics
-    const existing = running.services.metadata.topicsByName.has(SCHEMAS_TOPIC)
-      ? registry
-      : undefined
-    const result: [string, TopicSeed | null][] = []
+    const context = {
+      bindings: bindingsOf([seed], this.#bindings),
+      registry: registry!,
+      hasSchemas:
+        !actsAsProducer && !!registry && running.services.metadata.topicsByName.has(SCHEMAS_TOPIC),
+    }
+    const resolved = new Map<string, ResolvedTopic>()
     for (const [name, topic] of topics)
-      result.push([name, await withTopicSubjects(seed, name, topic, existing)])
-    return result
+      resolved.set(name, await resolveTopic(seed, name, topic, context))
+    return resolved
   }
 
   /** Loads the registry only if some records need a schema. */
   async #serializer(
     { schemas = {}, schemaVersions }: LoadedSeed,
-    topics: Topics,
+    topics: ResolvedTopics,
   ): Promise<SeedSerializer | undefined> {
-    if (!topics.some(([, topic]) => needsSchema(topic))) return undefined
+    if (!topics.values().some(hasSchema)) return undefined
     const { SeedSerializer } = await import('./seed-serializer.ts')
     return new SeedSerializer(await this.options.registry!(), schemas, schemaVersions)
   }
@@ -540,21 +550,24 @@ function locator(seed: LoadedSeed): Locate {
 
 const isTransactional = ({ transaction }: TopicRecordSeed): boolean => transaction !== undefined
 
+const hasSchema = (topic: TopicSeed | null): boolean =>
+  (topic?.keySchema ?? topic?.valueSchema) !== undefined
+
 const needsSchema = (topic: TopicSeed | null): boolean =>
-  (topic?.keySchema ?? topic?.valueSchema) !== undefined &&
+  hasSchema(topic) &&
   ((topic?.file ?? topic?.generate) !== undefined || (topic?.records?.length ?? 0) > 0)
 
 const RECORDS_PER_SLICE = 2000
 
 /** Converts the records that a seed lists in its topics. @throws TypeError or RegistryError */
 async function listedRecords(
-  topics: Topics,
+  topics: ResolvedTopics,
   serializer?: SeedSerializer,
 ): Promise<Map<string, SourceRecord[]>> {
   const budget = new WorkBudget(RECORDS_PER_SLICE)
   const listed = new Map<string, SourceRecord[]>()
   for (const [topic, seed] of topics) {
-    const records = needsSchema(seed) ? await serializer!.records(topic, seed!) : seed?.records
+    const records = needsSchema(seed) ? await serializer!.records(topic, seed) : seed.records
     listed.set(
       topic,
       await budget.map(records ?? [], (each, i) => {

@@ -44,6 +44,22 @@ const SchemaSeedModel = object(
   },
 )
 
+const schemaBinding = (part: string) =>
+  nullable(
+    either(
+      text(),
+      object(
+        {},
+        {
+          subject: text('A subject, whose latest schema is used.'),
+          file: text('An .avsc, .json or .proto file, for data without a schema id.'),
+          message: text('The Protobuf message. Default: the first.'),
+        },
+      ),
+      `The schema of the ${part}s: a subject, or an object with subject or file (default: TOPIC-${part}, if it exists). Null selects none.`,
+    ),
+  )
+
 const templateFields = {
   template: anything('A JSON template with placeholders, or the path of a file with one.'),
   recordTemplate: anything('Like template, for a whole record with its key and headers.'),
@@ -94,16 +110,8 @@ export const SeedModel = object(
             partitions: newPartitions,
             configs: NewConfigs,
             records: list(SeededRecord),
-            keySchema: nullable(
-              text(
-                'The subject whose latest schema serializes the keys (default: TOPIC-key, if it exists). Null selects none.',
-              ),
-            ),
-            valueSchema: nullable(
-              text(
-                'The subject whose latest schema serializes the values (default: TOPIC-value, if it exists). Null selects none.',
-              ),
-            ),
+            keySchema: schemaBinding('key'),
+            valueSchema: schemaBinding('value'),
             generate: GenerateModel,
             ...dataFileFields,
           },

@@ -1,20 +1,30 @@
 import { errorAt, type Problem, problemAt } from '../../../util/key-path.ts'
 import type { GeneratorSchema } from '../../record-io/generate/model.ts'
 import type { RecordSource } from '../../record-io/read/record-source.ts'
-import { InvalidValueError, SchemaSerializer } from '../../record-io/schemas/schema-serializer.ts'
+import {
+  fileSerializer,
+  InvalidValueError,
+  SchemaSerializer,
+  withKnownMessage,
+} from '../../record-io/schemas/schema-serializer.ts'
 import { withSerializedKeys } from '../../record-io/schemas/serialized-keys.ts'
+import { type SerializedValues, serializeListed } from '../../record-io/schemas/serialized-list.ts'
 import { serializedSource } from '../../record-io/schemas/serialized-source.ts'
+import {
+  isFileSchema,
+  schemaName,
+  type TopicSchema,
+} from '../../record-io/schemas/topic-binding.ts'
 import type { RecordSeed } from '../../record-io/values/record-seed.ts'
-import { isBytes, jsonTextOf } from '../../record-io/values/seed-value.ts'
 import { requireNoWriteRule } from '../../schema-registry/contracts.ts'
 import { setSchemaId } from '../../schema-registry/decoding/framing.ts'
 import type { SchemaSource } from '../../schema-registry/format.ts'
-import type { SchemaContent, SubjectSchema } from '../../schema-registry/model.ts'
+import type { SchemaContent } from '../../schema-registry/model.ts'
 import type { SchemaRegistry } from '../../schema-registry/registry.ts'
 import { RegistryError, unlessAbsent } from '../../schema-registry/registry-error.ts'
 import { PlannedSubjects } from './planned-subjects.ts'
+import type { ResolvedTopic } from './resolved-topics.ts'
 import type { SubjectSeed } from './schema-seed.ts'
-import type { TopicSeed } from './seed.ts'
 import { RejectedSchemaError, registerSubjects } from './subject-registration.ts'
 import type { SeedVersions } from './subject-updates.ts'
 
@@ -22,7 +32,7 @@ import type { SeedVersions } from './subject-updates.ts'
 type PlannedSchema = SchemaContent & { readonly id?: number }
 
 /**
- * Serializes keys and values with the latest schemas of a seed's subjects, before the seed registers any.
+ * Serializes keys and values with files, or with the latest schemas of a seed's subjects before the seed registers any.
  * An invalid record therefore leaves the registry unchanged.
  */
 export class SeedSerializer {
@@ -48,21 +58,27 @@ export class SeedSerializer {
    * Returns a topic's records with serialized keys and values. Null and bytes are unchanged.
    * @throws TypeError that names the record, or RegistryError that names the topic
    */
-  async records(topic: string, seed: TopicSeed): Promise<readonly RecordSeed[]> {
-    const records = [...(seed.records ?? [])]
+  async records(topic: string, seed: ResolvedTopic): Promise<readonly RecordSeed[]> {
+    let records: readonly RecordSeed[] = seed.records ?? []
     for (const part of ['key', 'value'] as const) {
-      const subject = seed[`${part}Schema`]
-      if (subject === undefined || subject === null) continue
-      const indexes = [...records.keys()].filter((i) => !isBytes(records[i]![part]))
+      const schema = seed[`${part}Schema`]
+      if (schema === undefined) continue
       const at = (i: number) => `topics.${topic}.records[${i}].${part}`
-      const texts = indexes.map((i) => jsonTextOf(at(i), records[i]![part], '-0'))
+      const warn = (place: string, text: string) => this.warnings.push(problemAt(place, text))
       try {
-        const values = await this.#serialize(subject, texts, (n) => at(indexes[n]!))
-        for (const [n, i] of indexes.entries()) records[i] = { ...records[i], [part]: values[n]! }
+        const serializer = await this.#serializer(schema, () => serialized.values)
+        const serialized: SerializedValues = await serializeListed(
+          records,
+          part,
+          serializer,
+          at,
+          warn,
+        )
+        records = serialized.records
       } catch (error) {
         if (error instanceof InvalidValueError) {
-          const advice = `To write it without the subject ${subject}, set the topic's ${part}Schema to null`
-          throw errorAt(at(indexes[error.index]!), `${error.message}. ${advice}`, { cause: error })
+          const advice = `To store it without the schema of ${schemaName(schema)}, write it as { base64 }. If the topic has no schema, set its ${part}Schema to null`
+          throw errorAt(at(error.index), `${error.message}. ${advice}`, { cause: error })
         }
         if (error instanceof RegistryError && !(error instanceof RejectedSchemaError)) {
           Object.assign(error, problemAt(`topics.${topic}.${part}Schema`, error.message))
@@ -73,30 +89,39 @@ export class SeedSerializer {
     return records
   }
 
-  /** Returns a subject's latest schema, for a generator. */
-  async schema(subject: string): Promise<GeneratorSchema> {
-    const { schema, source } = await this.#latest(subject)
-    return { type: schema.schemaType, source }
+  /** Returns a schema for a generator. */
+  async schema(choice: TopicSchema): Promise<GeneratorSchema> {
+    if (isFileSchema(choice)) return choice
+    const { schema, source } = await this.#latest(choice.subject)
+    return { type: schema.schemaType, source, message: choice.message }
   }
 
   /** Serializes the values of a file or a generator. Reads after {@link assignIds} use the final schema id. */
-  async file(records: RecordSource, subject: string): Promise<RecordSource> {
-    return serializedSource(records, await this.#serializer(subject), { keepsBytes: true })
+  async file(records: RecordSource, schema: TopicSchema): Promise<RecordSource> {
+    return serializedSource(records, await this.#serializer(schema), { keepsBytes: true })
   }
 
-  /** Like {@link file}, for the keys of a generator. */
-  async keys(records: RecordSource, subject: string): Promise<RecordSource> {
-    return withSerializedKeys(records, await this.#serializer(subject), { keepsBytes: true })
+  /** Like {@link file}, for the keys. */
+  async keys(records: RecordSource, schema: TopicSchema): Promise<RecordSource> {
+    return withSerializedKeys(records, await this.#serializer(schema), { keepsBytes: true })
   }
 
+  /** @param written returns the data that it has serialized before {@link assignIds} */
   async #serializer(
-    subject: string,
-  ): Promise<SchemaSerializer<Pick<SubjectSchema, 'id' | 'schemaType'>>> {
+    choice: TopicSchema,
+    written: () => readonly Buffer[] = () => [],
+  ): Promise<SchemaSerializer> {
+    const { formats } = this.registry
+    if (isFileSchema(choice)) return fileSerializer(formats, choice)
+    const { subject, message } = choice
     const { schema, source } = await this.#latest(subject)
-    const target = { schemaType: schema.schemaType, id: schema.id ?? 0 }
-    const assign = (id: number) => Object.assign(target, { id })
+    const target = { subject, schemaType: schema.schemaType, id: schema.id ?? 0 }
+    const assign = (id: number): void => {
+      target.id = id
+      for (const data of written()) setSchemaId(data, id)
+    }
     if (schema.id === undefined) this.#withoutId.push({ subject, schema, assign })
-    return new SchemaSerializer(this.registry.formats, target, source)
+    return withKnownMessage(new SchemaSerializer(formats, target, source, message))
   }
 
   /** Writes the ids of the newly registered schemas into the serialized values. */
@@ -105,24 +130,6 @@ export class SeedSerializer {
       const { id } = await this.registry.lookUp(subject, schema)
       assign(id)
     }
-  }
-
-  async #serialize(
-    subject: string,
-    texts: readonly string[],
-    at: (index: number) => string,
-  ): Promise<Buffer[]> {
-    const { schema, source } = await this.#latest(subject)
-    const { schemaType, id = 0 } = schema
-    const serializer = new SchemaSerializer(this.registry.formats, { schemaType, id }, source)
-    const values = await serializer.serialize(texts, (index, warning) =>
-      this.warnings.push(problemAt(at(index), warning)),
-    )
-    const assign = (id: number): void => {
-      for (const value of values) setSchemaId(value, id)
-    }
-    if (schema.id === undefined) this.#withoutId.push({ subject, schema, assign })
-    return values
   }
 
   async #latest(subject: string): Promise<{ schema: PlannedSchema; source: SchemaSource }> {

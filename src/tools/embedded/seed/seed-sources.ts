@@ -1,12 +1,13 @@
 import { type Problem, problemAt } from '../../../util/key-path.ts'
 import type { RecordSource, SourceRecord } from '../../record-io/read/record-source.ts'
 import type { LoadedSeed } from './loaded-seed.ts'
+import type { ResolvedTopic } from './resolved-topics.ts'
 import type { SeedSerializer } from './seed-serializer.ts'
 
 /** The records of a file or a generator. */
 interface NamedSource {
-  /** The prefix of its errors: a file's path, or a key of the seed. */
-  readonly name: string
+  /** The prefix of its errors: a file's path, or a key of the seed. Undefined if the seed itself is the file. */
+  readonly name: string | undefined
   readonly isKey: boolean
   readonly source: RecordSource
 }
@@ -18,6 +19,7 @@ interface NamedSource {
  */
 export async function allRecords(
   listed: ReadonlyMap<string, SourceRecord[]>,
+  topics: ReadonlyMap<string, ResolvedTopic>,
   seed: LoadedSeed,
   serializer: SeedSerializer | undefined,
   nowMs: number,
@@ -25,8 +27,7 @@ export async function allRecords(
 ): Promise<{ source: RecordSource; warnings: Problem[] }> {
   const sources: NamedSource[] = []
   const warnings: Problem[] = []
-  for (const name of listed.keys()) {
-    const topic = seed.topics![name] ?? {}
+  for (const [name, topic] of topics) {
     const { file, generate, keySchema, valueSchema } = topic
     const serialized = async (source: RecordSource): Promise<RecordSource> => {
       const keyed = keySchema ? await serializer!.keys(source, keySchema) : source
@@ -35,7 +36,7 @@ export async function allRecords(
     const rows = seed.files?.get(name)
     const template = seed.templates?.get(name)
     if (generate === undefined && template === undefined) {
-      if (rows) sources.push({ name: file!, isKey: false, source: await serialized(rows) })
+      if (rows) sources.push({ name: file, isKey: false, source: await serialized(rows) })
       continue
     }
     const place = { name: file ?? `topics.${name}.generate`, isKey: file === undefined }
@@ -55,8 +56,9 @@ export async function allRecords(
     yield* listed.values()
     for (const named of sources) {
       try {
+        const prefix = named.name === undefined ? '' : `${named.name}: `
         for await (const chunk of named.source())
-          yield chunk.map((each) => ({ ...each, at: `${named.name}: ${each.at}` }))
+          yield chunk.map((each) => ({ ...each, at: prefix + each.at }))
       } catch (error) {
         throw withName(error, named)
       }
@@ -66,7 +68,7 @@ export async function allRecords(
 }
 
 function withName(error: unknown, { name, isKey }: Omit<NamedSource, 'source'>): unknown {
-  if (!(error instanceof Error)) return error
+  if (!(error instanceof Error) || name === undefined) return error
   const problem = problemAt(name, error.message)
   return Object.assign(error, isKey ? problem : { message: problem.message })
 }

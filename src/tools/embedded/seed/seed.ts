@@ -8,6 +8,7 @@ import {
 } from '../../record-io/values/record-seed.ts'
 import { checkGenerate, GENERATE_ROW_OPTIONS, type GenerateSeed } from './generate-seed.ts'
 import { checkSubject, type SubjectSeed } from './schema-seed.ts'
+import { checkSeedSchema, type SeedSchema } from './seed-bindings.ts'
 import { checkTemplate, type TemplateSeed } from './template-seed.ts'
 
 const SEEDED_TRANSACTIONS = ['committed', 'aborted', 'open'] as const
@@ -30,10 +31,10 @@ export interface TopicSeed extends RowOptions, TemplateSeed {
   readonly file?: string
   /** Generates the records, instead of `records` or `file`. */
   readonly generate?: GenerateSeed
-  /** A schema registry subject whose latest schema serializes the record keys (default: `TOPIC-key`, if it exists). Null selects none. */
-  readonly keySchema?: string | null | undefined
-  /** A schema registry subject whose latest schema serializes the record values (default: `TOPIC-value`, if it exists). Null selects none. */
-  readonly valueSchema?: string | null | undefined
+  /** The schema of the keys, for the seed and for all later reads and writes (default: the subject `TOPIC-key`, if it exists). Null selects none. */
+  readonly keySchema?: SeedSchema | null | undefined
+  /** The schema of the values, for the seed and for all later reads and writes (default: the subject `TOPIC-value`, if it exists). Null selects none. */
+  readonly valueSchema?: SeedSchema | null | undefined
 }
 
 /** A consumer group's committed offsets. */
@@ -176,10 +177,13 @@ function checkOffsets(at: string, value: unknown): void {
 }
 
 function checkText(at: string, name: string, text: unknown): void {
-  const isSubject = name.endsWith('Schema')
-  if (text === undefined || typeof text === 'string' || (isSubject && text === null)) return
-  if (name === 'columns' || name === 'startLine') return
-  throw invalidKey(`${at}.${name}`, `must be ${isSubject ? 'a subject name' : 'a string'}`)
+  if (name.endsWith('Schema')) checkSeedSchema(`${at}.${name}`, text)
+  else if (
+    text !== undefined &&
+    typeof text !== 'string' &&
+    !['columns', 'startLine'].includes(name)
+  )
+    throw invalidKey(`${at}.${name}`, 'must be a string')
 }
 
 /** A generator needs a schema or a template, and the topic's own subject in the seed is such a schema. */

@@ -1,8 +1,19 @@
 import { isUtf8 } from '../../../env/values.ts'
 import { readableJson } from '../../../util/json-escapes.ts'
 import { exceedsValues } from '../../../util/json-size.ts'
+import type { DecodedText } from '../../schema-registry/decoding/data-job.ts'
 import type { DecodedData } from '../../schema-registry/decoding/decoder.ts'
+import type { SchemaType } from '../../schema-registry/model.ts'
 import { binaryText, type FormText } from './record-texts.ts'
+
+/** A key or value, decoded with a registered schema or with its topic's file. */
+export type DecodedPart = DecodedText & {
+  readonly schema:
+    | DecodedData['schema']
+    | { readonly schemaType: SchemaType; readonly file: string }
+  /** The JSON with dates and times as text, if it has any. */
+  readonly readable?: string
+}
 
 /** A key, value or header value, prepared for display. */
 export interface DisplayBytes {
@@ -12,8 +23,8 @@ export interface DisplayBytes {
   readonly text: string
   /** Full length in bytes; `text` may be truncated. */
   readonly length: number
-  /** The value decoded with the schema it references. */
-  readonly decoded?: DecodedData
+  /** The value decoded with its schema. */
+  readonly decoded?: DecodedPart
   readonly isDecodedTruncated?: boolean
 }
 

@@ -5,6 +5,7 @@ import type { Formats } from '../../schema-registry/formats.ts'
 import type { SourceRecord } from '../read/record-source.ts'
 import { type ExportedSchema, versionKey } from '../schemas/exported-schemas.ts'
 import { avroFileSchema, exportedSchema, type KnownSchema } from '../schemas/known-schema.ts'
+import { decodeWithFile } from '../schemas/local-schema.ts'
 
 /** Returns the new JSON text of a value. @param index the record's position in its chunk */
 type Edit = (value: DecodedJson, index: number) => string
@@ -38,7 +39,9 @@ export class ValueEditor {
       const { value } = row.record
       if (value === null) continue
       const encoded = encodedData(row.record, 'value')
-      if (encoded !== undefined) {
+      if (this.serializer?.schema.file) {
+        serialized.push({ index, schema: this.serializer, data: value })
+      } else if (encoded !== undefined) {
         serialized.push({ index, schema: this.#schemaOf(row, encoded.schema), data: encoded.data })
       } else if (isUtf8(value)) {
         values[index] = Buffer.from(edit({ json: value.toString() }, index))
@@ -70,13 +73,16 @@ export class ValueEditor {
   }
 
   async #editWith(
-    { schema: { schemaType }, source }: KnownSchema,
+    { schema: { schemaType, file }, source }: KnownSchema,
     values: readonly Serialized[],
     rows: readonly SourceRecord[],
     edit: Edit,
   ): Promise<(Serialized & { readonly edited: Buffer })[]> {
     const payloads = values.map(({ data }) => data)
-    const decoded = await this.formats.decode(schemaType, source, payloads, { withTypes: true })
+    const records = values.map(({ index }) => rows[index]!.record)
+    const decoded = file
+      ? (await decodeWithFile(this.formats, file, records, 'value')).results
+      : await this.formats.decode(schemaType, source, payloads, { withTypes: true })
     const texts = values.map((value, i) => {
       const text = decoded[i]!
       if ('problem' in text) throw new TypeError(`${rows[value.index]!.at}.value: ${text.problem}`)
@@ -85,7 +91,13 @@ export class ValueEditor {
     const results = []
     for (const [message, own] of Map.groupBy(texts, (each) => each.message)) {
       const jsons = own.map(({ json }) => json)
-      const { data, ends, problem } = await this.formats.encode(schemaType, source, jsons, message)
+      const { data, ends, problem } = await this.formats.encode(
+        schemaType,
+        source,
+        jsons,
+        message,
+        file !== undefined,
+      )
       if (problem !== undefined) {
         const { at } = rows[own[ends.length]!.value.index]!
         throw new TypeError(`${at}.value is invalid with its new time: ${problem}`)

@@ -1,11 +1,11 @@
 import type { SchemaSource } from '../../schema-registry/format.ts'
-import type { SchemaType } from '../../schema-registry/model.ts'
 import { sourceOf } from '../../schema-registry/references.ts'
 import { type ExportedSchema, versionKey } from './exported-schemas.ts'
+import type { WriterSchema } from './schema-serializer.ts'
 
 /** A schema with its references, which need not be in a registry. */
 export interface KnownSchema {
-  readonly schema: { readonly schemaType: SchemaType }
+  readonly schema: Pick<WriterSchema, 'schemaType' | 'file'>
   readonly source: SchemaSource
 }
 

@@ -1,9 +1,6 @@
-import {
-  type DecodedText,
-  dataJob,
-  type ReaderSchema,
-} from '../../schema-registry/decoding/data-job.ts'
+import type { DecodedText, ReaderSchema } from '../../schema-registry/decoding/data-job.ts'
 import { encodedData } from '../../schema-registry/decoding/framing.ts'
+import type { Formats } from '../../schema-registry/formats.ts'
 import type { RecordData } from '../display/record-filter.ts'
 
 type Results = readonly (DecodedText | undefined)[]
@@ -19,6 +16,7 @@ const FIRST_MESSAGE = Buffer.of(0)
  * @returns one result per record, undefined for null, and whether any decoded data had a schema id
  */
 export async function decodeWithFile(
+  formats: Pick<Formats, 'decode'>,
   file: ReaderSchema,
   records: readonly RecordData[],
   part: 'key' | 'value',
@@ -31,32 +29,28 @@ export async function decodeWithFile(
     if (framed[i] !== undefined) return undefined
     return file.type === 'PROTOBUF' ? Buffer.concat([FIRST_MESSAGE, data]) : data
   })
-  const plain = await decodeAll(file, plainData, true)
+  const plain = await decodeAll(formats, file, plainData, true)
   const retried = framed.map((data, i) => (isDecoded(plain[i]) ? undefined : data))
-  const withoutId = await decodeAll(file, retried, false)
+  const withoutId = await decodeAll(formats, file, retried, false)
   return {
     results: plain.map((result, i) => withoutId[i] ?? result),
     hasSkippedId: withoutId.some(isDecoded),
   }
 }
 
-const isDecoded = (result: DecodedText | undefined): boolean =>
+export const isDecoded = (result: DecodedText | undefined): boolean =>
   result !== undefined && 'json' in result
 
 async function decodeAll(
+  formats: Pick<Formats, 'decode'>,
   file: ReaderSchema,
   payloads: Payloads,
   isPlainAvro: boolean,
 ): Promise<Results> {
   const present = payloads.filter((each) => each !== undefined)
-  let end = 0
-  const ends = present.map(({ length }) => (end += length))
+  if (present.length === 0) return payloads.map(() => undefined)
   const { type, source, message } = file
-  const { texts } = await dataJob.run({
-    type,
-    source,
-    data: Buffer.concat(present),
-    ends,
+  const texts = await formats.decode(type, source, present, {
     withTypes: true,
     isPlainAvro,
     // A reader selects the message, or validates JSON.

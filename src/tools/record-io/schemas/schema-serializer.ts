@@ -5,19 +5,11 @@ import type { SchemaSource } from '../../schema-registry/format.ts'
 import type { Formats } from '../../schema-registry/formats.ts'
 import type { SchemaContent, SubjectSchema } from '../../schema-registry/model.ts'
 import type { JoinedValues } from '../read/event-block.ts'
+import { type FileSchema, isFileSchema, type TopicSchema } from './topic-binding.ts'
 
 /** Limits on the values in one worker job, which must finish within its timeout. */
 const MAX_JOB_VALUES = 2000
 const MAX_JOB_CHARACTERS = 1024 * 1024
-
-/** Selects a registered schema. */
-export interface SchemaChoice {
-  readonly subject: string
-  /** Default: the latest version. */
-  readonly version?: number | undefined
-  /** The name of a Protobuf message, with or without its package (default: the first message). */
-  readonly message?: string | undefined
-}
 
 /** The lookups of a `SchemaRegistry` or `RemoteSchemas` that serialization needs. */
 export interface SubjectLookup {
@@ -40,24 +32,28 @@ export class InvalidValueError extends TypeError {
 export class MismatchError extends TypeError {}
 
 /** The parts of a schema that a serializer needs. It may not be registered yet. */
-export type WriterSchema = Pick<SubjectSchema, 'id' | 'schemaType'> &
-  Partial<Pick<SubjectSchema, 'subject' | 'ruleSet'>>
+export interface WriterSchema
+  extends Pick<SubjectSchema, 'schemaType'>,
+    Partial<Pick<SubjectSchema, 'id' | 'subject' | 'version' | 'ruleSet'>> {
+  /** Replaces the id, which the data then lacks. */
+  readonly file?: FileSchema
+}
 
 /** JSON texts, each of which ends with LF. */
 type JsonLines = JoinedValues
 
 /** Serializes JSON text with a schema, as Confluent's serializers do. Numbers stay exact. */
-export class SchemaSerializer<Schema extends WriterSchema = SubjectSchema> {
+export class SchemaSerializer {
   readonly #warningKinds = new Set<string>()
   private readonly formats: Pick<Formats, 'encode'>
-  readonly schema: Schema
+  readonly schema: WriterSchema
   readonly source: SchemaSource
   readonly message: string | undefined
 
   /** @throws RegistryError if the schema has a rule for writing */
   constructor(
     formats: Pick<Formats, 'encode'>,
-    schema: Schema,
+    schema: WriterSchema,
     source: SchemaSource,
     message?: string,
   ) {
@@ -68,8 +64,18 @@ export class SchemaSerializer<Schema extends WriterSchema = SubjectSchema> {
     requireNoWriteRule(schema.ruleSet, schema.subject)
   }
 
+  /** The subject or the file. */
+  get name(): string {
+    return this.schema.file?.file ?? this.schema.subject ?? 'the schema'
+  }
+
+  /** Adds the schema id, unless the schema is a file. */
+  framed(payload: Buffer): Buffer {
+    return this.schema.file ? payload : framed(this.schema.id!, payload)
+  }
+
   /**
-   * Validates and encodes values, and prefixes each with the schema id.
+   * Validates and encodes values, and returns them {@link framed}.
    *
    * @param onWarning receives this serializer's first warning of each kind, and its value's position
    * @throws InvalidValueError for the first invalid value
@@ -81,7 +87,7 @@ export class SchemaSerializer<Schema extends WriterSchema = SubjectSchema> {
     const values: Buffer[] = []
     for (const { data, ends } of await this.encode(texts, onWarning)) {
       for (const [i, end] of ends.entries())
-        values.push(framed(this.schema.id, data.subarray(ends[i - 1] ?? 0, end)))
+        values.push(this.framed(data.subarray(ends[i - 1] ?? 0, end)))
     }
     return values
   }
@@ -101,6 +107,7 @@ export class SchemaSerializer<Schema extends WriterSchema = SubjectSchema> {
         source,
         job,
         message,
+        schema.file !== undefined,
       )
       if (problem !== undefined) throw new InvalidValueError(count + ends.length, problem)
       for (const warning of warnings.filter(({ kind }) => !this.#warningKinds.has(kind))) {
@@ -134,7 +141,7 @@ function jobEnd(first: number, count: number, lengthOf: (index: number) => numbe
 }
 
 /**
- * Creates the serializer of a registered schema.
+ * Creates the serializer of a registered schema or of a file.
  *
  * @throws RegistryError if the subject or version does not exist
  * @throws TypeError if the schema has no such message
@@ -142,19 +149,36 @@ function jobEnd(first: number, count: number, lengthOf: (index: number) => numbe
 export async function schemaSerializer(
   schemas: SubjectLookup,
   formats: Pick<Formats, 'encode'>,
-  { subject, version, message }: SchemaChoice,
+  choice: TopicSchema,
 ): Promise<SchemaSerializer> {
-  const schema = await schemas.version(subject, version ?? 'latest')
-  const serializer = new SchemaSerializer(formats, schema, await schemas.source(schema), message)
+  if (isFileSchema(choice)) return fileSerializer(formats, choice)
+  const schema = await schemas.version(choice.subject, choice.version ?? 'latest')
+  const source = await schemas.source(schema)
+  return withKnownMessage(new SchemaSerializer(formats, schema, source, choice.message))
+}
+
+/** @throws TypeError if the schema has no such message */
+export function fileSerializer(
+  formats: Pick<Formats, 'encode'>,
+  file: FileSchema,
+): Promise<SchemaSerializer> {
+  const schema = { schemaType: file.type, file }
+  return withKnownMessage(new SchemaSerializer(formats, schema, file.source, file.message))
+}
+
+/** @throws TypeError if the serializer's schema lacks its message */
+export async function withKnownMessage(serializer: SchemaSerializer): Promise<SchemaSerializer> {
+  const { schema, message, name } = serializer
   if (message === undefined) return serializer
   if (schema.schemaType !== 'PROTOBUF') {
-    throw new TypeError(`A message name requires Protobuf, but ${subject} is ${schema.schemaType}`)
+    throw new TypeError(`A message name requires Protobuf, but ${name} is ${schema.schemaType}`)
   }
   try {
     await serializer.serialize([])
   } catch (error) {
     if (!(error instanceof InvalidValueError)) throw error
-    throw new TypeError(`Subject ${subject}: ${error.message}`, { cause: error })
+    const place = schema.file ? name : `Subject ${name}`
+    throw new TypeError(`${place}: ${error.message}`, { cause: error })
   }
   return serializer
 }

@@ -1,6 +1,5 @@
 import { isUtf8 } from '../../../env/values.ts'
 import { GrowingBuffer } from '../../../util/growing-buffer.ts'
-import { framed } from '../../schema-registry/decoding/framing.ts'
 import { EventBlock } from '../read/event-block.ts'
 import {
   chunksOf,
@@ -10,59 +9,61 @@ import {
   sourceOf,
 } from '../read/record-source.ts'
 import { schemaFields } from './field-types.ts'
-import {
-  InvalidValueError,
-  MismatchError,
-  type SchemaSerializer,
-  type WriterSchema,
-} from './schema-serializer.ts'
+import { InvalidValueError, MismatchError, type SchemaSerializer } from './schema-serializer.ts'
+import { type ConvertText, textConverter } from './schema-text.ts'
 import { isStoredBytes } from './topic-schemas.ts'
 import { RowConverter } from './typed-cells.ts'
-
-type Serializer = SchemaSerializer<WriterSchema>
 
 /** Enough to keep the workers busy while the next chunk is parsed. */
 const CHUNKS_AHEAD = 3
 
 /**
- * Serializes the JSON values of a source with a schema. Tombstones are unchanged.
+ * Serializes the values of a source with a schema. Tombstones are unchanged.
  *
  * @param readsAhead must be false for a source that waits, or else each chunk would wait for the next
  * @param keepsBytes whether values that are bytes stay unchanged, instead of being an error
  */
 export function serializedSource(
   source: RecordSource,
-  serializer: Serializer,
+  serializer: SchemaSerializer,
   { readsAhead = true, keepsBytes = false } = {},
 ): RecordSource {
   return sourceOf(async function* () {
     const { schema, message } = serializer
-    const cells = new RowConverter(
-      await schemaFields(schema.schemaType, serializer.source, message),
-    )
+    const fields = await schemaFields(schema.schemaType, serializer.source, message)
+    const cells = new RowConverter(fields)
+    const toJson = await textConverter(serializer, { part: 'value', mayBeJson: true })
     // New buffers for each block would cause a full garbage collection every few megabytes.
     const slots = Array.from({ length: CHUNKS_AHEAD + 1 }, () => new BlockSlot(serializer, cells))
     let blockCount = 0
     const serialize = (chunk: SourceChunk): Promise<SourceChunk> =>
       chunk instanceof EventBlock
         ? slots[blockCount++ % slots.length]!.serialize(chunk)
-        : serializeRecords(chunk, serializer, cells, keepsBytes)
-    yield* mapAhead(chunksOf(source), serialize, readsAhead ? CHUNKS_AHEAD : 0)
+        : serializeRecords(chunk, serializer, cells, toJson, keepsBytes)
+    // The events of a block are JSON, which a schema for text may read as text.
+    const chunks = fields.kinds.has('string') ? source() : chunksOf(source)
+    yield* mapAhead(chunks, serialize, readsAhead ? CHUNKS_AHEAD : 0)
   })
 }
 
 async function serializeRecords(
   chunk: readonly SourceRecord[],
-  serializer: Serializer,
+  serializer: SchemaSerializer,
   rows: RowConverter,
+  toJson: ConvertText,
   keepsBytes: boolean,
 ): Promise<SourceRecord[]> {
+  if (serializer.schema.file && chunk[0]?.avroSchema !== undefined) {
+    throw new TypeError(
+      `the rows of an Avro file would get a schema id, but the topic uses ${serializer.name} without one. Set valueSchema beside the file in a seed, or use samsa import`,
+    )
+  }
   const present = chunk.filter(
     (each) => each.record.value !== null && !(keepsBytes && isStoredBytes(each, 'value')),
   )
   const warnings = [...new Set(chunk.flatMap((each) => each.warnings ?? []))]
   const texts = present.map(({ at, cells, record: { value } }) => {
-    const text = cells ? rows.convert(at, cells()) : value!.toString()
+    const text = cells ? rows.convert(at, cells()) : toJson(value!.toString(), at)
     // Invalid UTF-8 is decoded to this character.
     if (!text.includes('\ufffd') || isUtf8(value!)) return text
     throw new TypeError(`${at}.value is binary data, not JSON`)
@@ -85,10 +86,10 @@ class BlockSlot {
   readonly #input = new EventBlock()
   readonly #lines = new GrowingBuffer()
   readonly #output = new EventBlock()
-  private readonly serializer: Serializer
+  private readonly serializer: SchemaSerializer
   private readonly rows: RowConverter
 
-  constructor(serializer: Serializer, rows: RowConverter) {
+  constructor(serializer: SchemaSerializer, rows: RowConverter) {
     this.serializer = serializer
     this.rows = rows
   }
@@ -105,7 +106,7 @@ class BlockSlot {
     const groups = await withPlaces(records.placeOf, warnings, (onWarning) =>
       serializer.encode(texts, onWarning),
     )
-    this.#output.copyWithValues(this.#input, framed(serializer.schema.id, Buffer.alloc(0)), groups)
+    this.#output.copyWithValues(this.#input, serializer.framed(Buffer.alloc(0)), groups)
     this.#output.warnings = warnings
     return this.#output
   }

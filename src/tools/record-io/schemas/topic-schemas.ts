@@ -3,21 +3,15 @@ import { isUtf8 } from '../../../env/values.ts'
 import { encodedData } from '../../schema-registry/decoding/framing.ts'
 import { unlessAbsent } from '../../schema-registry/registry-error.ts'
 import type { RecordSource, SourceRecord } from '../read/record-source.ts'
-
-type Part = 'key' | 'value'
+import type { Part } from './schema-id-evidence.ts'
+import type { SchemaResolver } from './topic-binding.ts'
 
 interface SubjectVersions {
   versions(subject: string, which: Record<string, never>): Promise<readonly number[]>
 }
 
-/** Returns the subject that serializers use for a topic's keys or values, if it exists. */
-export async function topicSubject(
-  schemas: SubjectVersions,
-  topic: string,
-  part: Part,
-): Promise<string | undefined> {
-  const subject = `${topic}-${part}`
-  return (await unlessAbsent(schemas.versions(subject, {})))?.length ? subject : undefined
+export async function hasSubject(schemas: SubjectVersions, subject: string): Promise<boolean> {
+  return Boolean((await unlessAbsent(schemas.versions(subject, {})))?.length)
 }
 
 /** Tests whether a key or value is bytes, which a topic's schema leaves unchanged. */
@@ -26,12 +20,20 @@ export function isStoredBytes({ record, isBase64 }: SourceRecord, part: Part): b
   return encodedData(record, part) !== undefined || !isUtf8(record[part]!)
 }
 
-/** Tests whether the keys or values of an input keep their bytes: all of an export, and the values of an Avro file. */
-export async function hasOwnEncoding(source: RecordSource, part: Part): Promise<boolean> {
+/**
+ * Tests whether the keys or values of an input keep their bytes: all of an export, and the values of an Avro file,
+ * unless the topic's data has no schema id.
+ */
+export async function keepsOwnEncoding(
+  source: RecordSource,
+  part: Part,
+  resolver: SchemaResolver,
+): Promise<boolean> {
   try {
     for await (const chunk of source()) {
       if (chunk.length === 0) continue
-      if (part === 'value' && chunk[0]!.avroSchema !== undefined) return true
+      if (part === 'value' && chunk[0]!.avroSchema !== undefined)
+        return resolver.fileOf(part) === undefined
       return chunk.some((each) => each.partitionCount ?? each.schemas)
     }
   } catch {
@@ -41,5 +43,5 @@ export async function hasOwnEncoding(source: RecordSource, part: Part): Promise<
 }
 
 /** Explains why a schema applies although no option names it. */
-export const defaultSchemaText = (subjects: readonly string[]): string =>
-  `The topic uses the schema of ${subjects.join(' and ')}`
+export const defaultSchemaText = (names: readonly string[]): string =>
+  `The topic uses the schema of ${names.join(' and ')}`

@@ -1,35 +1,45 @@
+import type { Formats } from '../../schema-registry/formats.ts'
 import type { RecordSource } from '../read/record-source.ts'
+import { findPlainData, recordsIn } from './plain-data.ts'
 import type { Part } from './schema-id-evidence.ts'
 import { MismatchError, type SchemaSerializer } from './schema-serializer.ts'
 import { withSerializedKeys } from './serialized-keys.ts'
 import { serializedSource } from './serialized-source.ts'
-import { defaultSchemaText, hasOwnEncoding } from './topic-schemas.ts'
+import type { SchemaResolver, TopicSchema } from './topic-binding.ts'
+import { defaultSchemaText, keepsOwnEncoding } from './topic-schemas.ts'
 
-/** The schema that an import would use for its keys or values. */
-export interface SerializerChoice {
-  /** Whether the user has named it. Otherwise, it is the topic's own, and leaves bytes unchanged. */
-  readonly isNamed: boolean
-  open(): Promise<SchemaSerializer>
+export interface SerializerOptions {
+  readonly resolver: SchemaResolver
+  readonly formats: Formats
+  open(schema: TopicSchema): Promise<SchemaSerializer>
+  /** Returns the error for an export that does not fit the topic's schema, with the remedies. */
+  refuse(problem: string, part: Part, schema: TopicSchema): Error
 }
 
 /** The schemas with which an import writes: those that the user names, or else those of its topic. */
 export class TopicSerializers {
   key: SchemaSerializer | undefined
   value: SchemaSerializer | undefined
+  /** The parts whose schema the user has not named. Their bytes stay unchanged. */
   readonly #defaults = new Set<Part>()
 
   /** @param rows the file, unless a template replaces its records */
   static async open(
     rows: RecordSource | undefined,
-    choose: (part: Part) => Promise<SerializerChoice | undefined>,
+    { resolver, formats, open, refuse }: SerializerOptions,
   ): Promise<TopicSerializers> {
     const serializers = new TopicSerializers()
     for (const part of ['value', 'key'] as const) {
-      const choice = await choose(part)
-      if (choice === undefined) continue
-      if (!choice.isNamed && rows && (await hasOwnEncoding(rows, part))) continue
-      if (!choice.isNamed) serializers.#defaults.add(part)
-      serializers[part] = await choice.open()
+      const isNamed = resolver.isNamed(part)
+      if (!isNamed && rows && (await keepsOwnEncoding(rows, part, resolver))) {
+        const problem = await findPlainData(recordsIn(rows), part, resolver, async () => formats)
+        if (problem === undefined) continue
+        throw refuse(problem, part, (await resolver.resolve(part))!)
+      }
+      const schema = await resolver.resolve(part)
+      if (schema === undefined) continue
+      if (!isNamed) serializers.#defaults.add(part)
+      serializers[part] = await open(schema)
     }
     return serializers
   }
@@ -47,7 +57,7 @@ export class TopicSerializers {
   /** Adds the topic's schemas to the error about a record that does not match. */
   explain(error: unknown, advice: string): void {
     if (!(error instanceof MismatchError) || this.#defaults.size === 0) return
-    const subjects = [...this.#defaults].map((part) => this[part]!.schema.subject)
-    error.message += `. ${defaultSchemaText(subjects)}. ${advice}`
+    const names = [...this.#defaults].map((part) => this[part]!.name)
+    error.message += `. ${defaultSchemaText(names)}. ${advice}`
   }
 }

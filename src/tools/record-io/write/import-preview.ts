@@ -4,6 +4,7 @@ import type { Formats } from '../../schema-registry/formats.ts'
 import type { RecordSource } from '../read/record-source.ts'
 import type { ExportedSchema } from '../schemas/exported-schemas.ts'
 import { exportedSchema, type KnownSchema } from '../schemas/known-schema.ts'
+import { decodeWithFile } from '../schemas/local-schema.ts'
 import type { RecordContent } from './packed-records.ts'
 
 const PREVIEW_RECORDS = 5
@@ -29,10 +30,14 @@ export function previewDecoder(
   keySerializer?: KnownSchema,
 ): Decode {
   return async (record, part) => {
+    const own = part === 'value' ? serializer : keySerializer
+    if (own?.schema.file) {
+      const [text] = (await decodeWithFile(formats, own.schema.file, [record], part)).results
+      return text && 'json' in text ? text.json : undefined
+    }
     const encoded = encodedData(record, part)
     if (encoded === undefined) return undefined
-    const known =
-      (part === 'value' ? serializer : keySerializer) ?? exportedSchema(encoded.schema, exported)
+    const known = own ?? exportedSchema(encoded.schema, exported)
     if (known === undefined) return undefined
     const [text] = await formats.decode(known.schema.schemaType, known.source, [encoded.data])
     return text && 'json' in text ? text.json : undefined

@@ -2,6 +2,10 @@
 
 import type { TimeRange } from '../../cluster-client/consumer/time-range.ts'
 import { knownTopic } from '../../cluster-client/metadata.ts'
+import type { Formats } from '../../schema-registry/formats.ts'
+import type { RecordData } from '../display/record-filter.ts'
+import { findPlainData } from '../schemas/plain-data.ts'
+import type { SchemaResolver } from '../schemas/topic-binding.ts'
 import { BareLetters } from './bare-letters.ts'
 import { originOf } from './dead-letter-headers.ts'
 import type { ResumeAdvice } from './failure-report.ts'
@@ -33,6 +37,8 @@ import { WriteProgress } from './write-progress.ts'
 export interface ResendPlan {
   readonly targets: readonly TopicCount[]
   readonly warnings: readonly string[]
+  /** Describes each target topic with a schema that none of its records fits. */
+  readonly plainData: readonly string[]
   /** @throws KafkaError, which reports the records that were written */
   write(sending: Sending): Promise<void>
 }
@@ -48,6 +54,13 @@ export interface ResendOptions extends ValidationOptions {
   /** The range against which the records were tested, for the token. */
   readonly times?: TimeRange | undefined
   readonly nowMs: () => number
+  /** Enables {@link ResendPlan.plainData}. */
+  readonly schemas?: TargetSchemas | undefined
+}
+
+export interface TargetSchemas {
+  resolverOf(topic: string): SchemaResolver
+  formats(): Promise<Formats>
 }
 
 /** A record for which the caller must specify the target topic. */
@@ -77,6 +90,7 @@ class RecordResend {
   readonly #bareLetters: BareLetters
   readonly #roundRobin: RoundRobin
   #mayHaveChoices = false
+  #hasKeys = false
   /** The number of unwritten records that count their attempts, as of the last pass. */
   #retryCount = 0
   /** The number of records whose original partition does not exist in their topic. */
@@ -127,7 +141,34 @@ class RecordResend {
     return {
       targets: to === undefined ? counts : [{ topic: to, count: input.count }],
       warnings,
+      // The first attempt has checked the whole selection.
+      plainData: resume ? [] : await this.#findPlainData(earlier),
       write,
+    }
+  }
+
+  async #findPlainData(earlier: WriteProgress): Promise<string[]> {
+    const { schemas } = this.options
+    if (schemas === undefined) return []
+    const problems: string[] = []
+    for (const topic of this.#topics.keys()) {
+      for (const part of this.#hasKeys ? (['value', 'key'] as const) : (['value'] as const)) {
+        const records = this.#recordsOf(topic, earlier)
+        const problem = await findPlainData(
+          records,
+          part,
+          schemas.resolverOf(topic),
+          schemas.formats,
+        )
+        if (problem !== undefined) problems.push(problem)
+      }
+    }
+    return problems
+  }
+
+  async *#recordsOf(target: string, earlier: WriteProgress): AsyncGenerator<readonly RecordData[]> {
+    for await (const { topic, records, rows } of this.#unwritten(earlier)) {
+      if (topic === target) yield rows.map((row) => records.recordAt(row))
     }
   }
 
@@ -151,7 +192,8 @@ class RecordResend {
         if (range === undefined)
           this.#ranges.set(partition, { partition, from: offset, to: offset + 1 })
         else range.to = offset + 1
-        this.#mayHaveChoices ||= !records.hasKey(row)
+        if (records.hasKey(row)) this.#hasKeys = true
+        else this.#mayHaveChoices = true
         const origin = selected.originOf(row)
         if (origin !== undefined) {
           countTopic(origins, origin.topic)

@@ -105,19 +105,16 @@ export const avro = {
     return isNamed(schema) ? schema.name.full : undefined
   },
 
-  /** Returns the types that each field of a record accepts. Bytes are written as text, and so are `string`. */
+  /** Returns the types that each field of a record accepts. */
   fieldTypes(source: Source): Map<string, string[]> {
-    const typesOf = (schema: Schema): string[] => {
-      if (schema.type === 'union') return schema.branches.flatMap(typesOf)
-      const logical = logicalTypeOf(schema)
-      if (logical !== undefined && /^(decimal|date)$|time/.test(logical)) return [logical]
-      return [['bytes', 'fixed'].includes(schema.type) ? 'string' : schema.type]
-    }
     const root = parseOnce(source)
     return new Map(
       root.type === 'record' ? root.fields.map(({ name, type }) => [name, typesOf(type)]) : [],
     )
   },
+
+  /** Returns the types that a whole value can have. */
+  rootTypes: (source: Source): string[] => typesOf(parseOnce(source)),
 
   /** @param value in the form that `decode` returns; see `encodeValue` */
   encode(source: Source, value: Json, warn?: Warn, isAvroJson = false): Buffer {
@@ -126,14 +123,22 @@ export const avro = {
   },
 
   /** Like {@link encode}, for many values. The function appends each payload to a buffer. */
-  encoder(source: Source, warn: Warn, isAvroJson = false) {
+  encoder(source: Source, warn: Warn, isAvroJson = false, isPlain = false) {
     const schema = parseOnce(source)
     const encoder = new Encoder(schema, isAvroJson)
     return (value: JsonIndex, output: GrowingBuffer): void => {
       const { buffer, length } = encoder.encode(value, warn)
-      output.appendRange(buffer, payloadStart(schema, buffer), length)
+      output.appendRange(buffer, isPlain ? 0 : payloadStart(schema, buffer), length)
     }
   },
+}
+
+/** Bytes are written as text, and so are `string`. */
+function typesOf(schema: Schema): string[] {
+  if (schema.type === 'union') return schema.branches.flatMap(typesOf)
+  const logical = logicalTypeOf(schema)
+  if (logical !== undefined && /^(decimal|date)$|time/.test(logical)) return [logical]
+  return [['bytes', 'fixed'].includes(schema.type) ? 'string' : schema.type]
 }
 
 const parsed = new WeakMap<Source, Schema>()

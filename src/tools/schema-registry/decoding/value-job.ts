@@ -6,6 +6,7 @@ import { JsonIndex } from '../../../util/json-index.ts'
 import { JsonScanner } from '../../../util/json-scanner.ts'
 import type { AvroForm, SchemaSource, Warn } from '../format.ts'
 import type { SchemaType } from '../model.ts'
+import { messagePath } from './framing.ts'
 
 /** Values to encode with one schema. */
 export interface ValueWork extends Pick<AvroForm, 'isAvroJson'> {
@@ -18,6 +19,8 @@ export interface ValueWork extends Pick<AvroForm, 'isAvroJson'> {
   readonly values: readonly string[] | Buffer
   /** The name of a Protobuf message (default: the first message). */
   readonly message?: string | undefined
+  /** Whether the data gets no schema id, and so has only the format's own encoding. */
+  readonly isPlain?: boolean
 }
 
 export interface EncodedValues {
@@ -84,9 +87,9 @@ function indexEncoder(encode: (value: JsonIndex, output: GrowingBuffer) => void)
 const ENCODERS: Readonly<
   Record<SchemaType, (work: ValueWork, warn: Warn) => Promise<ValueEncoder>>
 > = {
-  AVRO: async ({ source, isAvroJson }, warn) => {
+  AVRO: async ({ source, isAvroJson, isPlain }, warn) => {
     const { avro } = await import('../avro/index.ts')
-    return indexEncoder(avro.encoder(source, warn, isAvroJson))
+    return indexEncoder(avro.encoder(source, warn, isAvroJson, isPlain))
   },
   JSON: async ({ source }) => {
     const validator = (await import('../json/index.ts')).json.validator(source)
@@ -95,9 +98,13 @@ const ENCODERS: Readonly<
       return Buffer.from(text)
     })
   },
-  PROTOBUF: async ({ source, message }) => {
+  PROTOBUF: async ({ source, message, isPlain }) => {
     const { protobuf } = await import('../protobuf/index.ts')
-    return treeEncoder(protobuf.encoder(source, message))
+    const encode = protobuf.encoder(source, message)
+    return treeEncoder((value) => {
+      const payload = encode(value)
+      return isPlain ? payload.subarray(messagePath(payload)[1]) : payload
+    })
   },
 }
 

@@ -12,9 +12,9 @@ import type { RecordSource } from '../../../record-io/read/record-source.ts'
 import { checkRowOptions, flagOf, type RowOptions } from '../../../record-io/read/row-options.ts'
 import { generatedAtRate } from '../../../record-io/replay/generated-at-rate.ts'
 import type { Timing } from '../../../record-io/replay/pacer.ts'
+import type { SchemaSerializer } from '../../../record-io/schemas/schema-serializer.ts'
 import { withSerializedKeys } from '../../../record-io/schemas/serialized-keys.ts'
 import { serializedSource } from '../../../record-io/schemas/serialized-source.ts'
-import { unframedSource } from '../../../record-io/schemas/unframed-source.ts'
 import { previewDecoder, previewOf } from '../../../record-io/write/import-preview.ts'
 import { type ImportTopic, RecordImport } from '../../../record-io/write/record-import.ts'
 import type { CommandOutput } from '../../context/command.ts'
@@ -23,16 +23,16 @@ import { UsageError, withUsageErrors } from '../../parsing/usage.ts'
 import { Progress } from '../../terminal/progress.ts'
 import { cell } from '../../terminal/table.ts'
 import { errorLine } from '../../terminal/terminal.ts'
-import {
-  checkSchemaOptions,
-  type Serializer,
-  type ValueSchema,
-  valueSchemaOf,
-} from './generator-input.ts'
+import { checkSchemaOptions, type ValueSchema, valueSchemaOf } from './generator-input.ts'
 import type { GenerateCall } from './options.ts'
 import { previewTable } from './preview-table.ts'
 import { positiveNumber } from './replay-options.ts'
-import { checkSubjectOptions, namesSchema, subjectSerializer } from './subject-serializer.ts'
+import {
+  checkSubjectOptions,
+  commandResolver,
+  namesSchema,
+  partSerializer,
+} from './subject-serializer.ts'
 import { checkForTopic, createTopic, type PlannedTopic, planTopic } from './target-topic.ts'
 import { readTemplate } from './template-input.ts'
 import { writeInput } from './write-input.ts'
@@ -52,7 +52,7 @@ interface CheckedGenerator extends Arguments {
   readonly topic: string
   readonly generator: RecordGenerator
   readonly schema: ValueSchema | undefined
-  readonly keySerializer: Serializer | undefined
+  readonly keySerializer: SchemaSerializer | undefined
   /** The first records, with schema ids. */
   readonly sample: RecordSource
   readonly input: RecordImport
@@ -112,10 +112,11 @@ async function checkGenerator(
 ): Promise<CheckedGenerator> {
   const topic = call.args[0]!
   const kafka = await call.kafka()
-  const schema = await valueSchemaOf(call, store)
+  const resolver = await commandResolver(call, store)
+  const schema = await valueSchemaOf(call, store, resolver)
   const serializer = schema?.serializer
   const hasKeys = call.isGiven('key-field') || isRecordTemplate
-  const keySerializer = hasKeys ? await subjectSerializer(call, store, 'key') : undefined
+  const keySerializer = hasKeys ? await partSerializer(resolver, store, 'key') : undefined
   const origins = [schema?.description, template === undefined ? undefined : 'the template']
   const origin = origins.filter((each) => each !== undefined).join(' and ')
   call.printStderr(errorLine(`generating values from ${origin}; random seed: ${args.randomSeed}`))
@@ -132,7 +133,7 @@ async function checkGenerator(
   const count = Math.min(args.count, CHECKED_COUNT)
   const values = generatedSource(generator, topic, count, () => call.recordTimeMs())
   const sample = serialized(values, serializer, keySerializer, true)
-  const input = await RecordImport.read(withChosenFraming(call, sample, serializer))
+  const input = await RecordImport.read(sample)
   const target = await planTopic(call, topic, input)
   // A schema file has no id yet, so only the broker can apply the topic's validation.
   const validation = schema?.register
@@ -147,22 +148,12 @@ async function checkGenerator(
 
 function serialized(
   source: RecordSource,
-  serializer: Serializer | undefined,
-  keySerializer: Serializer | undefined,
+  serializer: SchemaSerializer | undefined,
+  keySerializer: SchemaSerializer | undefined,
   readsAhead: boolean,
 ): RecordSource {
   const keyed = keySerializer ? withSerializedKeys(source, keySerializer) : source
   return serializer ? serializedSource(keyed, serializer, { readsAhead }) : keyed
-}
-
-function withChosenFraming(
-  call: GenerateCall,
-  source: RecordSource,
-  serializer: Serializer | undefined,
-): RecordSource {
-  if (serializer === undefined || !call.has('skip-schemas') || !call.isGiven('schema'))
-    return source
-  return unframedSource(source, serializer.schema.schemaType)
 }
 
 async function preview(store: SchemaStore, checked: CheckedGenerator): Promise<CommandOutput> {
@@ -206,8 +197,7 @@ async function write(call: GenerateCall, checked: CheckedGenerator): Promise<Com
       const values = rate
         ? generatedAtRate(generator, { topic, count, rate, nowMs }, timing)
         : generatedSource(generator, topic, count, nowMs)
-      const records = serialized(values, serializer, checked.keySerializer, !rate)
-      return withChosenFraming(call, records, serializer)
+      return serialized(values, serializer, checked.keySerializer, !rate)
     }
     const written = input.progress(new Map([[topic, target]]))
     const options = {

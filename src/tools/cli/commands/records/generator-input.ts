@@ -1,9 +1,11 @@
 // The schema of `samsa generate`.
 
 import {
+  fileSerializer,
   SchemaSerializer,
   type WriterSchema,
 } from '../../../record-io/schemas/schema-serializer.ts'
+import type { SchemaResolver } from '../../../record-io/schemas/topic-binding.ts'
 import { requireNoWriteRule } from '../../../schema-registry/contracts.ts'
 import { UNREGISTERED_ID } from '../../../schema-registry/decoding/framing.ts'
 import type { SchemaType } from '../../../schema-registry/model.ts'
@@ -13,7 +15,7 @@ import { UsageError } from '../../parsing/usage.ts'
 import { registerFile } from '../common/file-registration.ts'
 import { loadSchemaFile } from '../common/schema-file.ts'
 import type { GenerateCall } from './options.ts'
-import { namesSchema, serializerOf, subjectOf } from './subject-serializer.ts'
+import { checkProtoPath, namesSchema, partSerializer } from './subject-serializer.ts'
 import { templateArgument } from './template-input.ts'
 
 const REGISTRY_OPTIONS = [
@@ -23,27 +25,27 @@ const REGISTRY_OPTIONS = [
   'schema-registry',
 ] as const
 
-export type Serializer = SchemaSerializer<WriterSchema>
-
 export interface ValueSchema {
-  readonly subject: string
+  /** The subject under which a file is registered. */
+  readonly subject?: string
   /** The subjects of the files that a schema file imports. */
   readonly imported?: readonly string[]
   /** A noun phrase, such as `version 2 of orders-value`. */
   readonly description: string
-  /** For a file, it writes a placeholder for the schema id. */
-  readonly serializer: Serializer
+  /** Until a file is registered, it writes a placeholder for the schema id. */
+  readonly serializer: SchemaSerializer
   /** Registers a file, and returns the serializer with its id. */
-  readonly register?: () => Promise<Serializer>
+  readonly register?: () => Promise<SchemaSerializer>
 }
 
 /** @throws UsageError */
 export function checkSchemaOptions(call: GenerateCall): void {
-  if (call.isGiven('schema') && call.isGiven('value-version')) {
-    throw new UsageError('--value-version cannot be used with --schema')
+  if (call.isGiven('schema')) {
+    const conflict = (['value-version', 'value-schema'] as const).find(call.isGiven)
+    if (conflict) throw new UsageError(`--${conflict} cannot be used with --schema`)
+  } else {
+    checkProtoPath(call)
   }
-  if (call.isGiven('proto-path') && !call.isGiven('schema'))
-    throw new UsageError('--proto-path requires --schema')
   if (!call.has('skip-schemas')) return
   if (call.isGiven('schema')) {
     const conflict = REGISTRY_OPTIONS.find(call.isGiven)
@@ -58,19 +60,20 @@ export function checkSchemaOptions(call: GenerateCall): void {
 export async function valueSchemaOf(
   call: GenerateCall,
   store: SchemaStore,
+  resolver: SchemaResolver,
 ): Promise<ValueSchema | undefined> {
-  const usual = call.value('value-subject') ?? `${call.args[0]}-value`
   const file = call.value('schema')
+  const usual = call.value('value-subject') ?? `${call.args[0]}-value`
   if (file !== undefined) return fileSchema(call, store, file, usual)
-  const subject = await subjectOf(call, store, 'value')
-  if (subject === undefined) {
+  const serializer = await partSerializer(resolver, store, 'value')
+  if (serializer === undefined) {
     if (templateArgument(call) !== undefined) return undefined
     throw new Error(
       `there is no subject ${usual} to generate values from: add --template FILE, --schema FILE or --value-subject SUBJECT, or name another registry with --schema-registry URL`,
     )
   }
-  const serializer = await serializerOf(call, store, 'value', subject)
-  return { subject, description: `version ${serializer.schema.version} of ${subject}`, serializer }
+  const { schema, name } = serializer
+  return { description: schema.file ? name : `version ${schema.version} of ${name}`, serializer }
 }
 
 async function fileSchema(
@@ -92,7 +95,11 @@ async function fileSchema(
   const protoPaths = call.values('proto-path')
   const file = await loadSchemaFile(store.formats, name, { typeOf, protoPaths })
   const { schemaType, source } = file
-  const serializerFor = (schema: Omit<WriterSchema, 'schemaType'>): Serializer =>
+  if (call.has('skip-schemas')) {
+    const schema = { file: name, type: schemaType, source, message }
+    return { description: name, serializer: await fileSerializer(store.formats, schema) }
+  }
+  const serializerFor = (schema: Omit<WriterSchema, 'schemaType'>): SchemaSerializer =>
     new SchemaSerializer(store.formats, { ...schema, schemaType }, source, message)
   const unregistered = {
     subject,
@@ -100,7 +107,6 @@ async function fileSchema(
     description: name,
     serializer: serializerFor({ id: UNREGISTERED_ID }),
   }
-  if (call.has('skip-schemas')) return unregistered
   await store.requireRegistry()
   // A new version inherits the rules of the latest one.
   const latest = await unlessAbsent(store.schemas.version(subject, 'latest'))

@@ -49,6 +49,7 @@ import { type ImportCall, importOptions } from './options.ts'
 import { previewTable } from './preview-table.ts'
 import { replayOptionsOf } from './replay-options.ts'
 import {
+  checkProtoPath,
   checkSubjectOptions,
   importSerializers,
   namesSchema,
@@ -128,7 +129,7 @@ export async function importFile(call: ImportCall): Promise<CommandOutput> {
       call,
       topic,
       file,
-      options: { ...given, hasSchema },
+      options: { ...given, hasSchema, ...(hasSchema && { decodesAvro: true }) },
       renumbering,
       replayOptions,
       template: compileTemplate?.(hasSchema),
@@ -363,6 +364,7 @@ function fileOptions(call: ImportCall): FileOptions {
   const options = Object.fromEntries(ROW_OPTIONS.map((name) => [name, call.value(flagOf(name))]))
   withUsageErrors('invalid option', () => checkRowOptions(options, (name) => `--${flagOf(name)}`))
   checkSubjectOptions(call)
+  checkProtoPath(call)
   const repeated = repeatedOptions(call)
   return {
     ...options,

@@ -5,6 +5,8 @@ import type { RecordHeader } from '../../../../protocol/records/record.ts'
 import { shellOption } from '../../../../util/shell-quote.ts'
 import type { Part } from '../../../record-io/schemas/schema-id-evidence.ts'
 import { InvalidValueError } from '../../../record-io/schemas/schema-serializer.ts'
+import { textConverter } from '../../../record-io/schemas/schema-text.ts'
+import type { SchemaResolver } from '../../../record-io/schemas/topic-binding.ts'
 import { defaultSchemaText } from '../../../record-io/schemas/topic-schemas.ts'
 import { PackedRecords } from '../../../record-io/write/packed-records.ts'
 import type { SchemaStore } from '../../context/schema-store.ts'
@@ -12,10 +14,18 @@ import { parseKeyValue, UsageError } from '../../parsing/usage.ts'
 import { LineSplitter, type SharedParts } from './line-splitter.ts'
 import type { ConvertLines } from './line-windows.ts'
 import type { ProduceCall } from './options.ts'
-import { namesSchema, PLAIN_ADVICE, subjectSerializer } from './subject-serializer.ts'
+import {
+  checkProtoPath,
+  commandResolver,
+  PLAIN_ADVICE,
+  partSerializer,
+} from './subject-serializer.ts'
 
 /** Null remains null. @throws InvalidValueError */
 type Serialize = (inputs: readonly (Buffer | null)[]) => Promise<readonly (Buffer | null)[]>
+
+const SPACE = 0x20
+const TAB = 0x09
 
 const unchanged: Serialize = async (inputs) => inputs
 
@@ -26,33 +36,39 @@ export async function lineConverter(
 ): Promise<ConvertLines> {
   const splitter = new LineSplitter(call)
   const headers = headersOf(call)
+  checkProtoPath(call)
   const store = await openStore()
+  const resolver = await commandResolver(call, store)
   const hasKeys = splitter.hasKeys || call.isGiven('key')
-  const serializeKeys = hasKeys ? await serializerOf(call, store, 'key') : unchanged
+  const serializeKeys = hasKeys ? await serializerOf(call, store, resolver, 'key') : unchanged
   const shared = sharedParts(headers, await keyOf(call, serializeKeys))
-  const serializeValues = await serializerOf(call, store, 'value')
+  const serializeValues = await serializerOf(call, store, resolver, 'value')
   if (serializeValues === unchanged && (serializeKeys === unchanged || !splitter.hasKeys))
     return (block, records) => splitter.split(block, shared, records)
+  const omitsBlankLines = call.args.length === 1 && !splitter.hasKeys
   return async (block, records) => {
     const texts = new PackedRecords()
     splitter.split(block, shared, texts)
-    const rows = texts.rows().map((row) => texts.recordAt(row))
+    const rows = texts
+      .rows()
+      .map((row) => ({ ...texts.recordAt(row), line: texts.positionOf(row) }))
+      .filter(({ value }) => !omitsBlankLines || !isBlank(value))
     try {
       const textKeys = rows.map(({ key }) => key)
       const keys = splitter.hasKeys ? await serializeKeys(textKeys) : textKeys
       const values = await serializeValues(rows.map(({ value }) => value))
-      for (const [row, record] of rows.entries()) {
-        records.add(
-          { ...record, key: keys[row] ?? null, value: values[row] ?? null },
-          texts.positionOf(row),
-        )
+      for (const [row, { line, ...record }] of rows.entries()) {
+        records.add({ ...record, key: keys[row] ?? null, value: values[row] ?? null }, line)
       }
     } catch (error) {
       if (!(error instanceof InvalidValueError)) throw error
-      throw new InvalidValueError(texts.positionOf(error.index), error.message)
+      throw new InvalidValueError(rows[error.index]!.line, error.message)
     }
   }
 }
+
+const isBlank = (line: Buffer | null): boolean =>
+  line?.every((byte) => byte === SPACE || byte === TAB) ?? false
 
 /** Encodes a record without a value, and takes it apart. A null key or value and a count of 0 take one byte each. */
 function sharedParts(headers: readonly RecordHeader[], key: Buffer | null): SharedParts {
@@ -94,43 +110,32 @@ async function keyOf(call: ProduceCall, serialize: Serialize): Promise<Buffer | 
   return bytes!
 }
 
-async function serializerOf(call: ProduceCall, store: SchemaStore, part: Part): Promise<Serialize> {
-  const isDefault = !namesSchema(call, part)
+async function serializerOf(
+  call: ProduceCall,
+  store: SchemaStore,
+  resolver: SchemaResolver,
+  part: Part,
+): Promise<Serialize> {
+  const isDefault = !resolver.isNamed(part)
   // A tombstone has no value, and raw lines are bytes.
   const isOneTombstone = part === 'value' && call.has('tombstone') && call.isGiven('key')
   if (isDefault && (call.has('raw') || isOneTombstone)) return unchanged
-  const serializer = await subjectSerializer(call, store, part)
+  const serializer = await partSerializer(resolver, store, part)
   if (serializer === undefined) return unchanged
-  const advice = isDefault
-    ? `. ${defaultSchemaText([serializer.schema.subject])}. ${PLAIN_ADVICE}`
-    : ''
-  const serialize = (texts: readonly string[]): Promise<Buffer[]> =>
-    serializer.serialize(texts, (_, warning) => call.notify(`warning: ${warning}`))
+  const advice = isDefault ? `. ${defaultSchemaText([serializer.name])}. ${PLAIN_ADVICE}` : ''
+  const toJson = await textConverter(serializer, { part, mayBeJson: true })
+  const warn = (_: number, warning: string): void => call.notify(`warning: ${warning}`)
   return async (inputs) => {
     const invalid = inputs.findIndex((each) => each !== null && !isUtf8(each))
     if (invalid >= 0) throw new InvalidValueError(invalid, 'the text is not valid UTF-8')
     const indexes = inputs.flatMap((each, index) => (each === null ? [] : index))
     if (indexes.length === 0) return inputs
-    const texts = indexes.map((index) => String(inputs[index]))
-    const attempt = part === 'key' ? serializeKeyTexts(texts, serialize) : serialize(texts)
-    const serialized = await attempt.catch((error) => {
+    const texts = indexes.map((index) => toJson(String(inputs[index]), part))
+    const serialized = await serializer.serialize(texts, warn).catch((error) => {
       if (!(error instanceof InvalidValueError)) throw error
       throw new InvalidValueError(indexes[error.index]!, error.message + advice)
     })
     const byIndex = new Map(indexes.map((index, i) => [index, serialized[i]!]))
     return inputs.map((_, index) => byIndex.get(index) ?? null)
-  }
-}
-
-/** Reads keys as JSON, or else as strings without their quotes. */
-async function serializeKeyTexts(
-  texts: readonly string[],
-  serialize: (texts: readonly string[]) => Promise<Buffer[]>,
-): Promise<Buffer[]> {
-  try {
-    return await serialize(texts)
-  } catch (error) {
-    const strings = texts.map((text) => (/^\s*["{[]/.test(text) ? text : JSON.stringify(text)))
-    return serialize(strings).catch(() => Promise.reject(error))
   }
 }

@@ -9,9 +9,14 @@ const schemaFileOption = (part: string) => ({
   help: `Read ${part}s as a consumer with this .avsc, .proto or .json file does`,
 })
 
+const writerFileOption = (part: string) => ({
+  value: 'FILE',
+  help: `Serialize the ${part} with this .avsc, .proto or .json file, without a schema id`,
+})
+
 const messageOption = (part: string) => ({
   value: 'NAME',
-  help: `Protobuf message of the ${part} (default: the first)`,
+  help: `Protobuf message of the ${part} (default: the topic's, or else the first)`,
 })
 
 export const localSchemaOptions = {
@@ -74,8 +79,9 @@ const latestOption = {
 const valueSubjectOptions = {
   'value-subject': {
     value: 'SUBJECT',
-    help: "Serialize the value from JSON with this subject's schema (default: TOPIC-value, if it exists)",
+    help: "Serialize the value with this subject's schema (default: the topic's schema, if it has one)",
   },
+  'value-schema': writerFileOption('value'),
   'value-version': { value: 'N', help: "Version of the value's schema (default: latest)" },
   'value-message': messageOption('value'),
 } satisfies Options
@@ -83,10 +89,12 @@ const valueSubjectOptions = {
 const keySubjectOptions = {
   'key-subject': {
     value: 'SUBJECT',
-    help: "Serialize the key with this subject's schema (default: TOPIC-key, if it exists)",
+    help: "Serialize the key with this subject's schema (default: the topic's key schema, if it has one)",
   },
+  'key-schema': writerFileOption('key'),
   'key-version': { value: 'N', help: "Version of the key's schema (default: latest)" },
   'key-message': messageOption('key'),
+  'proto-path': protoPathOption,
 } satisfies Options
 
 const resumeOption = {
@@ -161,6 +169,7 @@ export const resendOptions = {
   num: numOption('unlimited'),
   'allow-incomplete': incompleteOption,
   last: { value: 'N', help: 'Resend only the newest N matching records' },
+  'skip-schemas': { help: "Resend the records even if none fits the target topic's schema" },
   ...filterOptions,
   'schema-registry': registryOption,
   ...localSchemaOptions,
@@ -211,7 +220,7 @@ export const produceOptions = {
   ...valueSubjectOptions,
   ...keySubjectOptions,
   'skip-schemas': {
-    help: "Write plain text instead of using the topic's schemas; a named subject still applies",
+    help: "Write plain text instead of using the topic's schemas; a named schema still applies",
   },
   'schema-registry': registryOption,
 } satisfies Options
@@ -330,9 +339,8 @@ export const generateOptions = {
     value: 'FILE',
     help: 'Register this .avsc, .proto or .json schema under the subject, and use it',
   },
-  'proto-path': protoPathOption,
   ...valueSubjectOptions,
-  'value-subject': { value: 'SUBJECT', help: 'Use this subject (default: TOPIC-value)' },
+  'value-subject': { value: 'SUBJECT', help: "Use this subject (default: the topic's schema)" },
   'schema-registry': registryOption,
   'skip-schemas': {
     help: "Use no registry: write a template's JSON, or the encoding of --schema without a schema id",

@@ -8,7 +8,14 @@ import {
 } from '../../../record-io/display/record-filter.ts'
 import { decodeWithFile } from '../../../record-io/schemas/local-schema.ts'
 import { type DecodedSpan, SpanDecoder } from '../../../record-io/schemas/span-decoder.ts'
-import type { DecodedText, ReaderSchema } from '../../../schema-registry/decoding/data-job.ts'
+import {
+  type FileSchema,
+  isFileSchema,
+  type SchemaOverrides,
+  SchemaResolver,
+  type TopicBindings,
+} from '../../../record-io/schemas/topic-binding.ts'
+import type { DecodedText } from '../../../schema-registry/decoding/data-job.ts'
 import { type DecodedData, decodedData } from '../../../schema-registry/decoding/decoder.ts'
 import {
   encodedData,
@@ -18,11 +25,16 @@ import {
   schemaHeaderTest,
 } from '../../../schema-registry/decoding/framing.ts'
 import { Formats } from '../../../schema-registry/formats.ts'
-import type { SchemaType } from '../../../schema-registry/model.ts'
 import { RegistryError } from '../../../schema-registry/registry-error.ts'
 import { openSchemaStore, type SchemaStore } from '../../context/schema-store.ts'
-import { UsageError } from '../../parsing/usage.ts'
+import { ProjectBindingsError } from '../../discovery/project-bindings.ts'
 import type { ReadCall } from './options.ts'
+import {
+  messageError,
+  protoPathError,
+  requireMessage,
+  schemaFileOption,
+} from './schema-file-option.ts'
 
 const PARTS = ['key', 'value'] as const
 type Part = (typeof PARTS)[number]
@@ -49,33 +61,48 @@ export const heldBytes = (content: number): number => 2 * content + DECODED_OVER
 export const heldBytesOf = ({ data, decoded: { key = '', value = '' } }: DecodedRecord): number =>
   heldBytes(contentBytes(data)) + key.length + value.length
 
+type SchemaFiles = Readonly<Record<Part, FileSchema | undefined>>
+
 /** The local schema files and the registry, which all topics of a command share. */
 export class SchemaSources {
   #store: Promise<SchemaStore> | undefined
   private readonly call: ReadCall
   /** Decodes on this thread, because a command has no other work, and a worker would copy all data twice. */
   readonly formats: Formats
-  readonly local: Readonly<Record<Part, ReaderSchema | undefined>>
+  private readonly overrides: SchemaOverrides
+  private readonly bindings: TopicBindings
 
   private constructor(
     call: ReadCall,
     formats: Formats,
-    local: Readonly<Record<Part, ReaderSchema | undefined>>,
+    overrides: SchemaOverrides,
+    bindings: TopicBindings,
   ) {
     this.call = call
     this.formats = formats
-    this.local = local
+    this.overrides = overrides
+    this.bindings = bindings
   }
 
-  /** @throws Error if a schema file is invalid */
-  static async open(call: ReadCall): Promise<SchemaSources> {
+  /** @param isRaw whether nothing is decoded @throws Error if a schema file is invalid */
+  static async open(call: ReadCall, isRaw: boolean): Promise<SchemaSources> {
     const formats = new Formats(inlineExecutor)
-    const key = await readerSchema(call, formats, 'key')
-    const value = await readerSchema(call, formats, 'value')
-    if (call.isGiven('proto-path') && key?.type !== 'PROTOBUF' && value?.type !== 'PROTOBUF') {
-      throw new UsageError('--proto-path requires a .proto file in --value-schema or --key-schema')
+    const key = await schemaFileOption(call, formats, 'key')
+    const value = await schemaFileOption(call, formats, 'value')
+    if (call.isGiven('proto-path') && key?.type !== 'PROTOBUF' && value?.type !== 'PROTOBUF')
+      throw protoPathError()
+    const bindings = isRaw ? new Map() : await bindingsOrNone(call)
+    const overrides = {
+      key: key ?? (await messageOverride(call, formats, bindings, 'key')),
+      value: value ?? (await messageOverride(call, formats, bindings, 'value')),
     }
-    return new SchemaSources(call, formats, { key, value })
+    return new SchemaSources(call, formats, overrides, bindings)
+  }
+
+  filesOf(topic: string): SchemaFiles {
+    const { overrides, bindings } = this
+    const resolver = new SchemaResolver({ topic, binding: bindings.get(topic), overrides })
+    return { key: resolver.fileOf('key'), value: resolver.fileOf('value') }
   }
 
   store(): Promise<SchemaStore> {
@@ -105,6 +132,7 @@ export class RecordDecoder {
   #outage: { readonly error: RegistryError; readonly untilMs: number } | undefined
   #firstPlain: RecordModel | undefined
   #hasSerialized = false
+  readonly #files: SchemaFiles
   readonly #keys = new SpanDecoder('key')
   readonly #values = new SpanDecoder('value')
   readonly #decodedSpan: DecodedSpan = { key: undefined, value: undefined }
@@ -117,6 +145,7 @@ export class RecordDecoder {
     this.call = call
     this.sources = sources
     this.options = options
+    this.#files = sources.filesOf(options.topic)
   }
 
   /**
@@ -133,7 +162,7 @@ export class RecordDecoder {
       return results.map((result, i) => result && this.#jsonOf(result, part, models[i]!))
     }
     const [keys, values] = [await texts('key'), await texts('value')]
-    if (this.sources.local.value === undefined)
+    if (this.#files.value === undefined)
       this.#reportPlain(
         models[records.findIndex(isPlainValue)],
         values.some((each) => each && 'json' in each),
@@ -148,7 +177,7 @@ export class RecordDecoder {
   decodeSpan(span: RecordSpan): DecodedSpan | undefined {
     const decoded = this.#decodedSpan
     if (this.options.isRaw) return decoded
-    if (this.sources.local.key !== undefined || this.#mayHaveSchemaHeader(span)) return undefined
+    if (this.#files.key !== undefined || this.#mayHaveSchemaHeader(span)) return undefined
     const { bytes, valueLength } = span
     const hasKey = hasSchemaId(bytes, span.keyStart, span.keyLength)
     const hasValue = hasSchemaId(bytes, span.valueStart, valueLength)
@@ -162,7 +191,7 @@ export class RecordDecoder {
 
   /** Whether {@link decode} would neither change nor report a further record that references no schema. */
   get ignoresPlain(): boolean {
-    return this.sources.local.key === undefined && this.#firstPlain !== undefined
+    return this.#files.key === undefined && this.#firstPlain !== undefined
   }
 
   /** Tests whether {@link decode} would neither change nor report a record. */
@@ -178,18 +207,19 @@ export class RecordDecoder {
     const encoded = records.map((record) => encodedData(record, part))
     if (encoded.every((each) => each === undefined)) return []
     const { schemas, isRemote } = await this.sources.store()
-    const { formats, local } = this.sources
+    const { formats } = this.sources
     const nowMs = this.call.clock.monotonicMs()
     try {
       if (this.#outage && nowMs < this.#outage.untilMs) throw this.#outage.error
-      const reader = local[part]
-      const withTypes = this.call.isGiven(part === 'key' ? 'key-filter' : 'filter')
+      const reader = this.#files[part]
+      const mayBeTable = !this.call.has('json') && !this.call.isGiven('format')
+      const withTypes = mayBeTable || this.call.isGiven(part === 'key' ? 'key-filter' : 'filter')
       const subject = `${this.options.topic}-${part}`
       const results = await decodedData(schemas, formats, subject, encoded, { withTypes, reader })
       if (encoded.every((each) => !each || hasSizeOfLong(each))) this.#reportLongs(results, part)
       // The id of a GUID's schema can belong to another context.
       const byId = results.filter((_, i) => typeof encoded[i]?.schema === 'number')
-      if (!local.key && !reader) await this.#addSpanSchemas(byId, part, subject)
+      if (!this.#files.key && !reader) await this.#addSpanSchemas(byId, part, subject)
       return results
     } catch (error) {
       // Without --schema-registry, decoding is best effort.
@@ -224,18 +254,18 @@ export class RecordDecoder {
     records: readonly RecordData[],
     part: Part,
   ): Promise<readonly (DecodedText | undefined)[]> {
-    const file = this.sources.local[part]
+    const file = this.#files[part]
     if (file === undefined) return registered
     const isSettled = (i: number): boolean => {
       const result = registered[i]
       return result !== undefined && ('json' in result || result.isForReader === true)
     }
     const others = records.map((record, i) => (isSettled(i) ? NO_DATA : record))
-    const { results, hasSkippedId } = await decodeWithFile(file, others, part)
+    const { results, hasSkippedId } = await decodeWithFile(this.sources.formats, file, others, part)
     if (hasSkippedId && !this.#hasReportedWriter) {
       this.#hasReportedWriter = true
       this.options.notify(
-        `the registry has no matching schema for the id of some ${part}s, so they are read as if ${this.call.value(`${part}-schema`)} had written them. If the registry is elsewhere, add --schema-registry URL`,
+        `the registry has no matching schema for the id of some ${part}s, so they are read as if ${file.file} had written them. If the registry is elsewhere, add --schema-registry URL`,
       )
     }
     return results.map((result, i) => (isSettled(i) ? registered[i] : result))
@@ -283,32 +313,30 @@ export class RecordDecoder {
 const messageOf = (text: DecodedText | undefined): string | undefined =>
   text && 'json' in text ? text.message : undefined
 
-async function readerSchema(
+/** The records remain readable as bytes. */
+async function bindingsOrNone(call: ReadCall): Promise<TopicBindings> {
+  try {
+    return await call.topicBindings()
+  } catch (error) {
+    if (!(error instanceof ProjectBindingsError)) throw error
+    call.notify(`warning: ${error.message}`)
+    return new Map()
+  }
+}
+
+/** Without a file, the option selects another message of the topic's own file. @throws UsageError, Error */
+async function messageOverride(
   call: ReadCall,
   formats: Formats,
+  bindings: TopicBindings,
   part: Part,
-): Promise<ReaderSchema | undefined> {
-  const [name, message] = [call.value(`${part}-schema`), call.value(`${part}-message`)]
-  const typeOf = (type: SchemaType = 'AVRO'): SchemaType => {
-    if (message === undefined || type === 'PROTOBUF') return type
-    throw new UsageError(`--${part}-message requires a .proto file in --${part}-schema`)
-  }
-  if (name === undefined) {
-    typeOf()
-    return undefined
-  }
-  const { loadSchemaFile } = await import('../common/schema-file.ts')
-  const protoPaths = call.values('proto-path')
-  const load = (choose: typeof typeOf) =>
-    loadSchemaFile(formats, name, { typeOf: choose, protoPaths })
-  // Avro schemas are often saved as .json, and only an Avro reader needs the file to decode.
-  const asAvro = /\.json$/i.test(name) && (await load(() => typeOf('AVRO')).catch(() => undefined))
-  const { schemaType: type, source } = asAvro || (await load(typeOf))
-  if (type === 'PROTOBUF') {
-    const { problem } = await formats.encode(type, source, [], message)
-    if (problem !== undefined) throw new Error(`${name}: ${problem}`)
-  }
-  return { type, source, message }
+): Promise<{ message: string } | undefined> {
+  const message = call.value(`${part}-message`)
+  if (message === undefined) return undefined
+  const bound = bindings.get(call.args[0]!)?.[part]
+  if (!isFileSchema(bound) || bound.type !== 'PROTOBUF') throw messageError(part)
+  await requireMessage(formats, { ...bound, message })
+  return { message }
 }
 
 const recordData = (record: RecordModel): RecordData => ({

@@ -32,6 +32,8 @@ const SHARED_OPTIONS = [
   'value-subject',
   'value-version',
   'value-message',
+  'value-schema',
+  'proto-path',
 ] as const
 
 const FILE_ERRORS: Readonly<Record<string, string>> = {

@@ -81,7 +81,7 @@ export class RecordSelector {
   /** @throws UsageError */
   static async open(call: ReadCall, mode: SelectorMode): Promise<RecordSelector> {
     const filters = commandFilters(call)
-    return new RecordSelector(call, mode, await SchemaSources.open(call), filters)
+    return new RecordSelector(call, mode, await SchemaSources.open(call, mode.isRaw), filters)
   }
 
   get conditions(): readonly Condition[] {

@@ -4,6 +4,8 @@ import { once } from '../../../../protocol/once.ts'
 import { readableJson } from '../../../../util/json-escapes.ts'
 import type { RecordModel } from '../../../admin/models.ts'
 import { readableText } from '../../../record-io/display/display-bytes.ts'
+import { withReadableTimes } from '../../../record-io/display/readable-times.ts'
+import type { DecodedParts } from '../../../record-io/display/record-filter.ts'
 import { isPlainValue } from '../../../schema-registry/decoding/framing.ts'
 import type { CommandOutput } from '../../context/command.ts'
 import { FittedTable } from '../../terminal/fitted-table.ts'
@@ -142,7 +144,8 @@ function fittedFormat(
 
 /** Returns a row with the headers as its last cell, in which keys and JSON strings are readable. */
 function terminalRow(layout: Layout, record: ShownRecord): unknown[] {
-  const { model, data, decoded } = record
+  const { model, data } = record
+  const decoded = shownParts(record.decoded)
   const value = decoded.value ?? model.value
   const storedKey = data.key === null ? undefined : readableText(data.key)
   const readable = {
@@ -171,13 +174,17 @@ const headersText = ({ data }: DecodedRecord, textOf: (bytes: Buffer) => string 
 const markedRow = (layout: Layout, record: ShownRecord): unknown[] =>
   record.data.value === null ? layout.rowOf(record).with(-1, '(tombstone)') : layout.rowOf(record)
 
-const rowOf = ({ model, decoded }: DecodedRecord): unknown[] => [
-  model.partition,
-  model.offset,
-  timeText(model.timestampMs),
-  decoded.key ?? model.key,
-  decoded.value ?? model.value,
-]
+function rowOf({ model, decoded }: DecodedRecord): unknown[] {
+  const { key = model.key, value = model.value } = shownParts(decoded)
+  return [model.partition, model.offset, timeText(model.timestampMs), key, value]
+}
+
+function shownParts({ key, value, keyTypes, valueTypes }: DecodedParts): DecodedParts {
+  return {
+    key: key && keyTypes ? withReadableTimes({ json: key, types: keyTypes }) : key,
+    value: value && valueTypes ? withReadableTimes({ json: value, types: valueTypes }) : value,
+  }
+}
 
 /** Formats records without decoding them. */
 export function recordsOutput(json: { readonly records: readonly RecordModel[] }): CommandOutput {

@@ -1,11 +1,18 @@
+import { withAdvice } from '../../../../util/error-message.ts'
 import { FIRST } from '../../../admin/position.ts'
 import { testedRange } from '../../../cluster-client/consumer/time-range.ts'
+import { SchemaResolver } from '../../../record-io/schemas/topic-binding.ts'
 import { resumeCommand } from '../../../record-io/write/import-command.ts'
-import { NoOriginError, planResend } from '../../../record-io/write/record-resend.ts'
+import {
+  NoOriginError,
+  planResend,
+  type TargetSchemas,
+} from '../../../record-io/write/record-resend.ts'
 import { RecordSpool } from '../../../record-io/write/record-spool.ts'
 import { ResendSelection } from '../../../record-io/write/resend-selection.ts'
 import { selectionOf } from '../../../record-io/write/resend-token.ts'
 import type { CommandContext, CommandOutput } from '../../context/command.ts'
+import { openSchemaStore, type SchemaStore } from '../../context/schema-store.ts'
 import { optionNames } from '../../parsing/options.ts'
 import { UsageError } from '../../parsing/usage.ts'
 import { cell } from '../../terminal/table.ts'
@@ -14,6 +21,7 @@ import type { resendOptions } from './options.ts'
 import { FILTER_OPTIONS, localSchemaOptions } from './options.ts'
 import { parseRange, type RecordRange, selectedTimes } from './record-range.ts'
 import { selectRecords } from './record-reader.ts'
+import { requiredBindings, subjectTest } from './subject-serializer.ts'
 import type { TopicRanges } from './topic-ranges.ts'
 import { openSelection, readWhole } from './whole-selection.ts'
 
@@ -23,14 +31,33 @@ type ResendCall = CommandContext<typeof resendOptions>
 export async function resendRecords(call: ResendCall): Promise<CommandOutput> {
   checkOptions(call)
   const spool = new RecordSpool()
+  const store = await openSchemaStore(call)
   try {
-    return await resendThrough(call, new ResendSelection(call.args[0]!, spool))
+    return await resendThrough(call, new ResendSelection(call.args[0]!, spool), store)
   } finally {
+    await store.formats.close()
     await spool.close()
   }
 }
 
-async function resendThrough(call: ResendCall, selection: ResendSelection): Promise<CommandOutput> {
+async function targetSchemas(call: ResendCall, store: SchemaStore): Promise<TargetSchemas> {
+  const bindings = await requiredBindings(call)
+  return {
+    resolverOf: (topic) =>
+      new SchemaResolver({
+        topic,
+        binding: bindings.get(topic),
+        hasSubject: subjectTest(call, store, topic),
+      }),
+    formats: async () => store.formats,
+  }
+}
+
+async function resendThrough(
+  call: ResendCall,
+  selection: ResendSelection,
+  store: SchemaStore,
+): Promise<CommandOutput> {
   const { brokers } = await call.kafka()
   const warnings: string[] = []
   const warn = (warning: string): void => {
@@ -57,10 +84,13 @@ async function resendThrough(call: ResendCall, selection: ResendSelection): Prom
     canSelectionMove: canSelectionMove(call, range),
     times: testedRange(selectedTimes(range)),
     nowMs: () => call.recordTimeMs(),
+    schemas: call.has('skip-schemas') ? undefined : await targetSchemas(call, store),
   }).catch((error: unknown) => {
     if (!(error instanceof NoOriginError)) throw error
     throw new UsageError(`${error.message}: specify the target with --to TOPIC`)
   })
+  if (plan.plainData.length > 0)
+    throw withAdvice(new Error(plan.plainData[0]), 'To resend the bytes anyway, add --skip-schemas')
   plan.warnings.forEach(warn)
   const { targets } = plan
   const isDryRun = call.has('dry-run')
@@ -78,7 +108,7 @@ async function resendThrough(call: ResendCall, selection: ResendSelection): Prom
 
 function checkOptions(call: ResendCall): void {
   if (FILTER_OPTIONS.some(call.isGiven)) return
-  const unused = ['schema-registry' as const, ...optionNames(localSchemaOptions)].find(call.isGiven)
+  const unused = optionNames(localSchemaOptions).find(call.isGiven)
   if (unused === undefined) return
   throw new UsageError(`--${unused} requires a filter, because the stored bytes are resent`)
 }

@@ -1,92 +1,179 @@
+// The schemas with which the commands write.
+
 import { ErrorCode, KafkaError } from '../../../../protocol/errors.ts'
 import { withAdvice } from '../../../../util/error-message.ts'
+import { shellOption } from '../../../../util/shell-quote.ts'
+import { findRecentRecord } from '../../../cluster-client/consumer/recent-record.ts'
 import type { RecordSource } from '../../../record-io/read/record-source.ts'
-import type { Part } from '../../../record-io/schemas/schema-id-evidence.ts'
+import { PARTS, type Part } from '../../../record-io/schemas/schema-id-evidence.ts'
 import {
   type SchemaSerializer,
   schemaSerializer,
 } from '../../../record-io/schemas/schema-serializer.ts'
-import { topicSubject } from '../../../record-io/schemas/topic-schemas.ts'
+import {
+  isFileSchema,
+  type SchemaOverride,
+  SchemaResolver,
+  schemaName,
+  type TopicBindings,
+  type TopicSchema,
+} from '../../../record-io/schemas/topic-binding.ts'
+import { hasSubject } from '../../../record-io/schemas/topic-schemas.ts'
 import { TopicSerializers } from '../../../record-io/schemas/topic-serializers.ts'
+import { encodedData, hasSizeOfLong } from '../../../schema-registry/decoding/framing.ts'
 import { RegistryError } from '../../../schema-registry/registry-error.ts'
+import type { CommandContext } from '../../context/command.ts'
 import type { SchemaStore } from '../../context/schema-store.ts'
+import { ProjectBindingsError } from '../../discovery/project-bindings.ts'
 import { UsageError } from '../../parsing/usage.ts'
 import type { SubjectCall } from './options.ts'
+import { protoPathError, schemaFileOption } from './schema-file-option.ts'
 
 export const PLAIN_ADVICE = 'To write plain text on purpose, add --skip-schemas'
+/** Binary data can start with a zero by chance, but rarely with two. */
+const MAX_LIKELY_ID = 2 ** 24
 
-const optionsOf = (part: Part) => [`${part}-subject`, `${part}-version`, `${part}-message`] as const
+const optionsOf = (part: Part) =>
+  [`${part}-subject`, `${part}-version`, `${part}-message`, `${part}-schema`] as const
 
 /** Tests whether the options request a schema, so that the topic's default is not optional. */
 export const namesSchema = (call: SubjectCall, part: Part): boolean =>
   optionsOf(part).some(call.isGiven)
 
-/** `--skip-schemas` leaves a named subject in use, so that only the other part is plain. @throws UsageError */
+/** `--skip-schemas` leaves a named schema in use, so that only the other part is plain. @throws UsageError */
 export function checkSubjectOptions(call: SubjectCall): void {
-  const hasSubject = namesSchema(call, 'key') || namesSchema(call, 'value')
-  if (call.has('skip-schemas') && call.isGiven('schema-registry') && !hasSubject)
+  const isNamed = namesSchema(call, 'key') || namesSchema(call, 'value')
+  if (call.has('skip-schemas') && call.isGiven('schema-registry') && !isNamed)
     throw new UsageError('--skip-schemas cannot be used with --schema-registry')
+  for (const part of PARTS) {
+    const conflict = ([`${part}-subject`, `${part}-version`] as const).find(call.isGiven)
+    if (conflict && call.isGiven(`${part}-schema`))
+      throw new UsageError(`--${part}-schema cannot be used with --${conflict}`)
+  }
 }
 
-/** Returns the subject of the options, or else the topic's own, if it exists. */
-export async function subjectOf(
+/** @throws UsageError */
+export function checkProtoPath(call: SubjectCall): void {
+  if (call.isGiven('proto-path') && !PARTS.some((part) => call.isGiven(`${part}-schema`)))
+    throw protoPathError()
+}
+
+/** Returns the resolver for the command's topic and options. @throws Error if a schema file is invalid */
+export async function commandResolver(
   call: SubjectCall,
   store: SchemaStore,
-  part: Part,
-): Promise<string | undefined> {
+): Promise<SchemaResolver> {
   const topic = call.args[0]!
-  if (namesSchema(call, part)) {
-    await store.requireRegistry()
-    return call.value(`${part}-subject`) ?? `${topic}-${part}`
+  const overrideOf = async (part: Part): Promise<SchemaOverride> => {
+    if (!namesSchema(call, part)) return call.has('skip-schemas') ? null : undefined
+    const [subject, message] = [call.value(`${part}-subject`), call.value(`${part}-message`)]
+    const file = await schemaFileOption(call, store.formats, part)
+    return file ?? { subject, version: call.integer(`${part}-version`), message }
   }
-  if (call.has('skip-schemas') || !(await store.mayHaveSchemas())) return undefined
-  try {
-    return await topicSubject(store.schemas, topic, part)
-  } catch (error) {
-    if (!(error instanceof RegistryError)) throw error
-    const problem = `cannot tell whether topic ${topic} has a ${part} schema: ${error.message}`
-    // A producer of plain text needs no access to the schemas of other topics.
-    if (store.isRemote || !isDenial(error.cause))
-      throw withAdvice(new Error(problem, { cause: error }), PLAIN_ADVICE)
-    if (part === 'value') call.notify(`warning: ${problem}; the records are written as they are`)
-    return undefined
+  const overrides = { key: await overrideOf('key'), value: await overrideOf('value') }
+  const bindings = call.has('skip-schemas') ? undefined : await requiredBindings(call)
+  return new SchemaResolver({
+    topic,
+    binding: bindings?.get(topic),
+    overrides,
+    hasSubject: subjectTest(call, store, topic),
+  })
+}
+
+export function requiredBindings(call: CommandContext): Promise<TopicBindings> {
+  return call.topicBindings().catch((error: unknown) => {
+    throw error instanceof ProjectBindingsError ? withAdvice(error, PLAIN_ADVICE) : error
+  })
+}
+
+/** Returns a test for a topic's own subjects, which throws an Error if plain data could be wrong. */
+export const subjectTest =
+  (call: CommandContext, store: SchemaStore, topic: string) =>
+  async (subject: string, part: Part): Promise<boolean> => {
+    const isBound = (await call.topicBindings()).get(topic)?.[part] !== undefined
+    let denial: string | undefined
+    try {
+      if (await store.mayHaveSchemas()) {
+        const exists = await hasSubject(store.schemas, subject)
+        if (exists || !isBound) return exists
+      }
+    } catch (error) {
+      if (!(error instanceof RegistryError)) throw error
+      denial = `cannot tell whether topic ${topic} has a ${part} schema: ${error.message}`
+      // A producer of plain text needs no access to the schemas of other topics.
+      if (store.isRemote || !isDenial(error.cause))
+        throw withAdvice(new Error(denial, { cause: error }), PLAIN_ADVICE)
+    }
+    if (isBound) {
+      const problem = `a seed names the subject ${subject} as the ${part} schema of topic ${topic}, but it is not in the registry, or this user cannot read it`
+      throw withAdvice(
+        new Error(problem),
+        'Register it, or add --schema-registry URL',
+        PLAIN_ADVICE,
+      )
+    }
+    if (part === 'key') return false
+    await refuseSerializedTopic(call, topic)
+    if (denial) call.notify(`warning: ${denial}; the records are written as they are`)
+    return false
   }
+
+/** Without a registry, only the topic's data shows that it has a schema. @throws Error */
+async function refuseSerializedTopic(call: CommandContext, topic: string): Promise<void> {
+  // A test's broker hides nothing, and would count this as a read of its output.
+  if (call.commandConfig() === undefined && (await call.findTestApi())) return
+  const record = await findRecentRecord((await call.kafka()).brokers, topic)
+  const encoded = record && encodedData(record, 'value')
+  if (encoded === undefined || hasSizeOfLong(encoded)) return
+  if (!encoded.isInHeader && Number(encoded.schema) >= MAX_LIKELY_ID) return
+  throw withAdvice(
+    new Error(
+      `the values of topic ${topic} have the schema id ${encoded.schema}, but this user can read no schema registry`,
+    ),
+    'To serialize the values, add --schema-registry URL, or grant Read on the topic _schemas',
+    PLAIN_ADVICE,
+  )
 }
 
 const isDenial = (error: unknown): boolean =>
   error instanceof KafkaError && error.code === ErrorCode.TOPIC_AUTHORIZATION_FAILED
 
 /** @throws RegistryError, also if the schema has a rule for writing */
-export function serializerOf(
-  call: SubjectCall,
-  { schemas, formats }: SchemaStore,
-  part: Part,
-  subject: string,
+export async function serializerOf(
+  store: SchemaStore,
+  schema: TopicSchema,
 ): Promise<SchemaSerializer> {
-  const [version, message] = [call.integer(`${part}-version`), call.value(`${part}-message`)]
-  return schemaSerializer(schemas, formats, { subject, version, message })
+  if (!isFileSchema(schema)) await store.requireRegistry()
+  return schemaSerializer(store.schemas, store.formats, schema)
 }
 
-/** Returns the serializer of {@link subjectOf}. */
-export async function subjectSerializer(
-  call: SubjectCall,
+/** @returns undefined for plain data */
+export async function partSerializer(
+  resolver: SchemaResolver,
   store: SchemaStore,
   part: Part,
 ): Promise<SchemaSerializer | undefined> {
-  const subject = await subjectOf(call, store, part)
-  return subject === undefined ? undefined : serializerOf(call, store, part, subject)
+  const schema = await resolver.resolve(part)
+  return schema && serializerOf(store, schema)
 }
 
 /** @param rows the file, unless a template replaces its records */
-export function importSerializers(
+export async function importSerializers(
   call: SubjectCall,
   store: SchemaStore,
   rows: RecordSource | undefined,
 ): Promise<TopicSerializers> {
-  return TopicSerializers.open(rows, async (part) => {
-    const subject = await subjectOf(call, store, part)
-    if (subject === undefined) return undefined
-    const open = () => serializerOf(call, store, part, subject)
-    return { isNamed: namesSchema(call, part), open }
+  return TopicSerializers.open(rows, {
+    resolver: await commandResolver(call, store),
+    formats: store.formats,
+    open: (schema) => serializerOf(store, schema),
+    refuse: (problem, part, schema) => {
+      const name = `--${part}-${isFileSchema(schema) ? 'schema' : 'subject'}`
+      return withAdvice(
+        new TypeError(problem),
+        `To serialize the ${part}s, add ${shellOption(name, schemaName(schema))}`,
+        'To store their bytes unchanged, add --skip-schemas',
+      )
+    },
   })
 }

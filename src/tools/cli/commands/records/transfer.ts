@@ -25,13 +25,12 @@ export const transferCommands: readonly CommandForm[] = [
   withOptions({
     words: 'generate',
     args: ['TOPIC'],
-    help: 'Produce random records from a schema or a JSON template (default: from the subject TOPIC-value)',
+    help: "Produce random records from a schema or a JSON template (default: from the topic's schema)",
     options: generateOptions,
     aliases: {
       ...TOPIC_ALIASES,
       '--count, --max-messages, --iterations': '--num',
       '--seed': '--random-seed',
-      '--value-schema': '--schema',
     },
     excessHint: 'specify a file with --template FILE or --schema FILE',
     hints: { '--loop': 'with --rate and without --num, this command runs until Ctrl-C' },

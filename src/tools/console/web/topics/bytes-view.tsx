@@ -1,5 +1,5 @@
 import { useState } from 'preact/hooks'
-import type { DecodedData } from '../../../schema-registry/decoding/decoder.ts'
+import type { DecodedPart } from '../../../record-io/display/display-bytes.ts'
 import type { DeserializedBytes } from '../../topics/deserializers.ts'
 import { CopyButton } from '../components/copy.tsx'
 import { formatBytes } from '../components/format.ts'
@@ -81,7 +81,7 @@ export function BytesView({ title, of: shown, searchLink, onSave }: BytesViewPro
           prints all of it.
         </small>
       )}
-      {form === 'json' && <JsonView text={json!} />}
+      {form === 'json' && <JsonView text={decoded?.readable ?? json!} />}
       {form === 'text' && !isInline && <pre class="plain">{linked()}</pre>}
       {form === 'bytes' && <HexView label={`Bytes of the ${title.toLowerCase()}`} bytes={bytes} />}
     </section>
@@ -101,15 +101,16 @@ function structured({ kind, text, decoded, deserialized }: DeserializedBytes): {
 }
 
 /** Links to the schema that the bytes refer to, and shows any decoding error. */
-const Schema = ({ of: decoded }: { of: DecodedData }) => {
-  const { subject, version } = decoded.schema
-  return (
-    <>
-      {', schema '}
-      <a href={linkTo(['schemas', subject], { version })}>
-        {subject}, version {version}
+const Schema = ({ of: { schema, ...decoded } }: { of: DecodedPart }) => (
+  <>
+    {', schema '}
+    {'file' in schema ? (
+      schema.file
+    ) : (
+      <a href={linkTo(['schemas', schema.subject], { version: schema.version })}>
+        {schema.subject}, version {schema.version}
       </a>
-      {'problem' in decoded && `, failed to decode: ${decoded.problem}`}
-    </>
-  )
-}
+    )}
+    {'problem' in decoded && `, failed to decode: ${decoded.problem}`}
+  </>
+)

@@ -133,7 +133,7 @@ const ChoiceFields = ({ topic, choices, onChange }: ChoiceFieldsProps) => (
       label="Value subject"
       value={choices.subject}
       suggestions={[`${topic}-value`]}
-      help={`Serializes the values with its latest schema (default: ${topic}-value, if it exists).`}
+      help="Serializes the values with its latest schema (default: the topic's schema)."
       onValue={(subject) => onChange({ ...choices, subject })}
     />
     <Checkbox

@@ -31,7 +31,8 @@ export function KeyPreview({ of: key }: { of: DeserializedBytes }) {
 }
 
 function Detected({ of: { kind, text, length, decoded } }: { of: DisplayBytes }) {
-  if (decoded && 'json' in decoded) return <>{inOneLine(readableJson(decoded.json))}</>
+  if (decoded && 'json' in decoded)
+    return <>{inOneLine(readableJson(decoded.readable ?? decoded.json))}</>
   if (kind === 'none') return <span class="aside">null</span>
   if (length === 0) return <span class="aside">empty</span>
   if (kind === 'bytes') return <span class="aside">{hexOf(text, PREVIEW_BYTES)}</span>

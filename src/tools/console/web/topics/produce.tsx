@@ -6,12 +6,20 @@ import type { ProducedBatch } from '../../../record-io/write/topic-writer.ts'
 import type { SchemaExample } from '../../schemas/example-job.ts'
 import type { SubjectsOverview } from '../../schemas/overview.ts'
 import type { EditedPlan } from '../../topics/resend.ts'
+import type { SchemaName, TopicSchemaNames } from '../../topics/schema-routes.ts'
 import { get, post, postQuery, useQuery } from '../api.ts'
 import { Dialog } from '../components/dialog.tsx'
 import { Form, Select, TextField } from '../components/form.tsx'
 import { linkTo, navigate } from '../location.ts'
 import { rawBytes } from './preview.tsx'
-import { needsSerializing, type Typed, TypedField, toPayload, typedOf } from './typed-field.tsx'
+import {
+  needsSerializing,
+  type Typed,
+  TypedField,
+  toPayload,
+  typedOf,
+  typedSchema,
+} from './typed-field.tsx'
 import { mayBeWritten, pathOf } from './use-messages.ts'
 
 /** Initial contents of the produce form. */
@@ -44,22 +52,20 @@ export function Produce(props: ProduceProps) {
   const isSameTopic = topic === props.topic
   const subjects = useSubjects()
   const originalKey: Typed = draft.key ? typedOf(draft.key) : { kind: 'none', text: '' }
+  const schemas = useTopicSchemas(topic)
   const [key, setKey] = useState(originalKey)
   const isKeyEdited = !isSameContent(key, originalKey)
   const [chosen, setPartition] = useState<string>()
   // The record's own partition is right for its key, whichever partitioner has selected it.
   const partition = chosen ?? (isKeyEdited ? '' : String(draft.partition ?? ''))
   const [edited, setValue] = useState(draft.value && typedOf(draft.value))
-  const value = useExample(emptyValue(topic, subjects, latest), edited)
+  const value = useExample(topic, emptyValue(schemas.value, latest), edited, schemas.value)
   const [headers, setHeaders] = useState<readonly Header[]>(draft.headers ?? [])
-  const [warnings, setWarnings] = useState<readonly string[]>([])
+  const [warnings, setWarnings] = useWarnings(JSON.stringify([topic, key, value]))
   const send = async () => {
-    const found = [
-      ...plainTextWarnings(key, topic, 'key', subjects),
-      ...plainTextWarnings(value, topic, 'value', subjects),
-    ]
+    const found = await schemaWarnings(topic, key, value)
     const record = {
-      ...(await toRecord(key, value, headers, (message) => found.push(message))),
+      ...(await toRecord(topic, key, value, headers, (message) => found.push(message))),
       partition: partition === '' || !isSameTopic ? undefined : Number(partition),
     }
     const plan = draft.key && (await planEdited(topic, record, isKeyEdited))
@@ -91,14 +97,14 @@ export function Produce(props: ProduceProps) {
           label="Key"
           typed={key}
           lines={2}
-          subjects={{ names: subjects, usual: `${topic}-key` }}
+          subjects={{ names: subjects, own: schemas.key, usual: `${topic}-key` }}
           onTyped={setKey}
         />
         <TypedField
           label="Value"
           typed={value}
           lines={12}
-          subjects={{ names: subjects, usual: `${topic}-value` }}
+          subjects={{ names: subjects, own: schemas.value, usual: `${topic}-value` }}
           onTyped={setValue}
         />
         <HeaderFields headers={headers} onChange={setHeaders} />
@@ -106,6 +112,15 @@ export function Produce(props: ProduceProps) {
       </Form>
     </Dialog>
   )
+}
+
+/** Returns the warnings about the form's content, until that changes. */
+function useWarnings(content: string): [readonly string[], (warnings: readonly string[]) => void] {
+  const [last, setLast] = useState({ content, warnings: [] as readonly string[] })
+  return [
+    last.content === content ? last.warnings : [],
+    (warnings) => setLast({ content, warnings }),
+  ]
 }
 
 const ProduceWarnings = ({ warnings }: { warnings: readonly string[] }) => (
@@ -175,20 +190,29 @@ const PartitionField = ({
   />
 )
 
+async function schemaWarnings(topic: string, key: Typed, value: Typed): Promise<string[]> {
+  const schemas = await topicSchemas(topic)
+  return [
+    ...plainTextWarnings(key, 'key', schemas.key),
+    ...plainTextWarnings(value, 'value', schemas.value),
+  ]
+}
+
 function plainTextWarnings(
   { kind }: Typed,
-  topic: string,
-  part: 'key' | 'value',
-  subjects: readonly string[],
+  part: string,
+  schema: SchemaName | undefined,
 ): string[] {
-  const subject = `${topic}-${part}`
-  if ((kind !== 'text' && kind !== 'json') || !subjects.includes(subject)) return []
+  if ((kind !== 'text' && kind !== 'json') || schema === undefined) return []
+  if (schema.file !== undefined)
+    return [`The topic has the schema ${schema.file}, but this ${part} is not serialized with it.`]
   return [
-    `The topic has the subject ${subject}, but this ${part} has no schema. Schema registry deserializers will reject it.`,
+    `The topic has the subject ${schema.subject}, but this ${part} has no schema. Schema registry deserializers will reject it.`,
   ]
 }
 
 async function toRecord(
+  topic: string,
   key: Typed,
   value: Typed,
   headers: readonly Header[],
@@ -202,12 +226,12 @@ async function toRecord(
     .filter(({ name }) => !stale.includes(name))
     .map(async ({ name, value }) => ({
       name,
-      value: await toPayload(`header ${name}`, value, warn),
+      value: await toPayload(topic, `header ${name}`, value, warn),
     }))
   return {
     headers: await Promise.all(sent),
-    key: await toPayload('key', key, warn),
-    value: await toPayload('value', value, warn),
+    key: await toPayload(topic, 'key', key, warn),
+    value: await toPayload(topic, 'value', value, warn),
   }
 }
 
@@ -217,28 +241,36 @@ function useSubjects(): readonly string[] {
   return (value?.subjects ?? []).flatMap(({ subject, deleted }) => (deleted ? [] : [subject]))
 }
 
-/** Returns the edited value, or else the empty one with an example if the topic has a schema. */
-function useExample(empty: Typed, edited: Typed | undefined): Typed {
-  const subject = edited ? undefined : empty.subject
+/** An unreadable registry does not prevent writing. */
+const topicSchemas = (topic: string): Promise<TopicSchemaNames> =>
+  get<TopicSchemaNames>(`${pathOf(topic)}/schemas`).catch(() => ({}))
+
+const useTopicSchemas = (topic: string): TopicSchemaNames =>
+  useQuery(() => topicSchemas(topic), [topic]).value ?? {}
+
+/** Returns the edited value, or else the empty one with an example of its schema. */
+function useExample(
+  topic: string,
+  empty: Typed,
+  edited: Typed | undefined,
+  own: SchemaName | undefined,
+): Typed {
+  const owner = own
+    ? pathOf(topic)
+    : `api/schemas/${encodeURIComponent(empty.subject ?? '')}/latest`
+  const path = !edited && empty.kind === 'schema' ? `${owner}/example` : undefined
   const { value } = useQuery(
-    async (signal) => {
-      if (subject === undefined) return { subject }
-      const path = `api/schemas/${encodeURIComponent(subject)}/latest/example`
-      return { subject, ...(await get<SchemaExample>(path, { signal })) }
-    },
-    [subject],
+    async (signal) => (path === undefined ? undefined : get<SchemaExample>(path, { signal })),
+    [path],
   )
-  if (edited) return edited
-  return value?.subject === subject && value && 'json' in value
-    ? { ...empty, text: value.json }
-    : empty
+  return edited ?? (value && 'json' in value ? { ...empty, text: value.json } : empty)
 }
 
-/** Selects the format that the topic's messages or subject suggest. */
-function emptyValue(topic: string, subjects: readonly string[], latest?: MessageRow): Typed {
-  const usual = subjects.find((each) => each === `${topic}-value`)
-  const subject = usual ?? latest?.value.decoded?.schema.subject
-  if (subject !== undefined) return { kind: 'schema', text: '', subject }
+/** Selects the format that the topic's schema or messages suggest. */
+function emptyValue(own: SchemaName | undefined, latest?: MessageRow): Typed {
+  if (own !== undefined) return { kind: 'schema', text: '', ...typedSchema(own) }
+  const schema = latest?.value.decoded?.schema
+  if (schema && 'subject' in schema) return { kind: 'schema', text: '', subject: schema.subject }
   return { kind: latest?.value.kind === 'json' ? 'json' : 'text', text: '' }
 }
 

@@ -1,14 +1,19 @@
 import { parseOptionalInteger } from '../../../../util/input-values.ts'
 import type { DisplayBytes } from '../../../record-io/display/display-bytes.ts'
+import type { SerializedText } from '../../schemas/serialize-text.ts'
+import type { SchemaName } from '../../topics/schema-routes.ts'
 import { ApiError, postQuery } from '../api.ts'
 import { Select, TextField } from '../components/form.tsx'
+import { pathOf } from './use-messages.ts'
 
 /** A key, value or header value in the produce form. */
 export interface Typed {
-  /** `schema` is JSON that is serialized with a registered schema. */
+  /** `schema` is text that is serialized with a subject or with a topic's file. */
   readonly kind: DisplayBytes['kind'] | 'schema'
   readonly text: string
   readonly subject?: string
+  /** The topic's schema file, which applies instead of a subject. */
+  readonly file?: string
   /** Empty for the latest version. */
   readonly version?: string
   /** The Protobuf message type; empty for the first one. */
@@ -27,14 +32,21 @@ const FORMS = [
 /** Prepares a stored key or value for editing, as JSON if it was decoded with a schema. */
 export function typedOf({ kind, text, decoded }: DisplayBytes): Typed {
   if (decoded === undefined || !('json' in decoded)) return { kind, text }
-  const { subject, version } = decoded.schema
-  const choice = { subject, version: String(version), message: decoded.message ?? '' }
+  const { schema, message = '' } = decoded
+  const choice =
+    'file' in schema
+      ? { file: schema.file, message }
+      : { subject: schema.subject, version: String(schema.version), message }
   return { kind: 'schema', text: decoded.json, ...choice, original: { kind, text } }
 }
 
+export const typedSchema = ({ message = '', ...name }: SchemaName) => ({ ...name, message })
+
 interface Subjects {
   readonly names: readonly string[]
-  /** The subject that clients use for this part of the topic's records. */
+  /** The schema of this part of the topic's records. */
+  readonly own: SchemaName | undefined
+  /** The subject that clients would use for it. */
   readonly usual: string
 }
 
@@ -49,16 +61,13 @@ interface TypedFieldProps {
 
 /** A text input with a format selector. */
 export function TypedField({ label, typed, lines = 1, subjects, onTyped }: TypedFieldProps) {
-  const {
-    kind,
-    text,
-    subject = subjects?.usual ?? '',
-    version = '',
-    message = '',
-    original,
-  } = typed
-  const edit = (change: Partial<Typed>) =>
-    onTyped({ ...typed, subject, original: undefined, ...change })
+  const { kind, text, subject = '', file, version = '', message = '', original } = typed
+  const edit = (change: Partial<Typed>) => onTyped({ ...typed, original: undefined, ...change })
+  const withKind = (kind: Typed['kind']): Partial<Typed> => {
+    if (kind !== 'schema' || (typed.subject ?? file) !== undefined) return { kind }
+    return { kind, ...typedSchema(subjects!.own ?? { subject: subjects!.usual }) }
+  }
+  const textKind = subjects?.own ? 'schema' : 'text'
   const field = (title: string, name: keyof Typed) => ({
     label: `${label} ${title}`,
     onValue: (value: string) => edit({ [name]: value }),
@@ -71,25 +80,35 @@ export function TypedField({ label, typed, lines = 1, subjects, onTyped }: Typed
           lines={lines}
           value={kind === 'none' ? '' : text}
           placeholder={kind === 'none' ? 'null' : kind === 'schema' ? 'JSON' : ''}
-          onValue={(text) => edit({ kind: kind === 'none' ? 'text' : kind, text })}
+          onValue={(text) => edit({ ...withKind(kind === 'none' ? textKind : kind), text })}
         />
         <Select<Typed['kind']>
           label={`${label} format`}
           hideLabel
           value={kind}
-          onValue={(kind) => edit(kind === original?.kind ? original : { kind })}
+          onValue={(kind) => edit(kind === original?.kind ? original : withKind(kind))}
           options={subjects ? [...FORMS, ['schema', 'Schema']] : FORMS}
         />
       </div>
       {kind === 'schema' && subjects && (
         <div class="schema-choice">
-          <TextField
-            {...field('subject', 'subject')}
-            required
-            value={subject}
-            suggestions={subjects.names}
-          />
-          <TextField {...field('schema version', 'version')} placeholder="latest" value={version} />
+          {file === undefined ? (
+            <>
+              <TextField
+                {...field('subject', 'subject')}
+                required
+                value={subject}
+                suggestions={subjects.names}
+              />
+              <TextField
+                {...field('schema version', 'version')}
+                placeholder="latest"
+                value={version}
+              />
+            </>
+          ) : (
+            <small>Schema file {file}, without a schema id</small>
+          )}
           <TextField
             {...field('message type', 'message')}
             placeholder="Protobuf only"
@@ -108,6 +127,7 @@ type Payload = string | null | { readonly base64: string }
 
 /** Converts form input to the server's format. @throws TypeError, ApiError */
 export async function toPayload(
+  topic: string,
   what: string,
   typed: Typed,
   onWarning: (message: string) => void,
@@ -115,7 +135,7 @@ export async function toPayload(
   const { kind, text } = typed.original ?? typed
   if (kind === 'none') return null
   if (kind === 'bytes') return { base64: text }
-  if (kind === 'schema') return serialize(what, typed, onWarning)
+  if (kind === 'schema') return serialize(topic, what, typed, onWarning)
   if (kind === 'json') {
     try {
       JSON.parse(text)
@@ -127,18 +147,21 @@ export async function toPayload(
 }
 
 async function serialize(
+  topic: string,
   what: string,
   typed: Typed,
   onWarning: (message: string) => void,
 ): Promise<Payload> {
   const { text: json, subject = '' } = typed
   const version = parseOptionalInteger('Schema version', typed.version ?? '', { min: 1 })
-  const body = { json, version, message: typed.message?.trim() || undefined }
+  const body = { json, part: what, message: typed.message?.trim() || undefined }
   try {
-    const { base64, warnings = [] } = await postQuery<{
-      base64: string
-      warnings?: readonly string[]
-    }>(`api/schemas/${encodeURIComponent(subject.trim())}/serialize`, body)
+    const { base64, warnings = [] } = await (typed.file === undefined
+      ? postQuery<SerializedText>(`api/schemas/${encodeURIComponent(subject.trim())}/serialize`, {
+          ...body,
+          version,
+        })
+      : postQuery<SerializedText>(`${pathOf(topic)}/serialize`, body))
     for (const warning of warnings) onWarning(`Warning for the ${what}: ${warning}`)
     return { base64 }
   } catch (error) {

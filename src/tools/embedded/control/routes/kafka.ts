@@ -3,6 +3,7 @@ import { NotRunningError } from '../../../diagnostics/local-broker.ts'
 import { HttpError } from '../../../http/http-error.ts'
 import { type Route, route } from '../../../http/route.ts'
 import { integer } from '../../../http/schema.ts'
+import type { BindingEntries } from '../../../record-io/schemas/topic-binding.ts'
 import type { ControlContext } from '../context.ts'
 import { BINARY_TYPE, KAFKA_PATH, TIME_BYTES } from '../endpoint.ts'
 
@@ -15,6 +16,7 @@ export interface KafkaEntry {
   /** False if the cluster also has brokers in other processes, which only sockets reach. */
   readonly hasAllBrokers: boolean
   readonly virtualMs?: number
+  readonly bindings?: BindingEntries
 }
 
 /** Routes that carry the Kafka requests of samsa's commands. */
@@ -46,7 +48,8 @@ export const kafkaRoutes = (): readonly Route<ControlContext>[] => [
   }),
 ]
 
-function entryOf({ broker, running, nodes, cluster, clusterParts }: ControlContext): KafkaEntry {
+function entryOf(context: ControlContext): KafkaEntry {
+  const { broker, running, nodes, cluster, clusterParts, bindings } = context
   const { services } = running()
   const current = clusterParts?.view.current ?? [nodes[0]!.running]
   const addresses = cluster && current.map(({ server }) => cluster.brokers[server.nodeId]!.address)
@@ -57,5 +60,6 @@ function entryOf({ broker, running, nodes, cluster, clusterParts }: ControlConte
       nodes.some(({ nodeId }) => nodeId === id),
     ),
     ...(broker.clock.isVirtual && { virtualMs: broker.clock.now() }),
+    ...(bindings().size > 0 && { bindings: [...bindings()] }),
   }
 }

@@ -49,48 +49,44 @@ t.test("every entry point serializes with the topic's schemas", async (t) => {
   t.strictSame(await stored(broker, 'value'), Array(10).fill('\0\0\0\0\x01\x02'))
 })
 
-t.test(
-  'a value that does not match is refused, and bytes, exports and the option write it',
-  async (t) => {
-    await using broker = await startBroker({
-      seed: { schemas, topics: { plain: { records: [{ value: 'x' }] } } },
-    })
-    const topic = broker.topic('payments')
-    const bad = file('bad.jsonl', '{"amount":1}\n{"amount":"x"}\n')
-    await t.rejects(
-      samsa(broker, 'produce', 'payments', '{"amount":1}', 'x'),
-      /payments-value.*--skip-schemas/,
-    )
-    await t.rejects(
-      samsa(broker, 'import', 'payments', bad),
-      /line 2.*payments-value.*--skip-schemas/,
-    )
-    await t.rejects(topic.produce('x'), /payments-value.*pass bytes/)
-    await t.rejects(
-      broker.seed({ topics: { payments: { records: [{ value: 'x' }] } } }),
-      /valueSchema to null/,
-    )
-    t.notOk(topic.exists())
+t.test('a value that does not match is refused, and bytes and the option write it', async (t) => {
+  await using broker = await startBroker({
+    seed: { schemas, topics: { plain: { records: [{ value: 'x' }] } } },
+  })
+  const topic = broker.topic('payments')
+  const bad = file('bad.jsonl', '{"amount":1}\n{"amount":"x"}\n')
+  await t.rejects(
+    samsa(broker, 'produce', 'payments', '{"amount":1}', 'x'),
+    /payments-value.*--skip-schemas/,
+  )
+  await t.rejects(
+    samsa(broker, 'import', 'payments', bad),
+    /line 2.*payments-value.*--skip-schemas/,
+  )
+  await t.rejects(topic.produce('x'), /payments-value.*pass bytes/)
+  await t.rejects(
+    broker.seed({ topics: { payments: { records: [{ value: 'x' }] } } }),
+    /valueSchema to null/,
+  )
+  t.notOk(topic.exists())
 
-    const exported = file('export.jsonl', '')
-    await samsa(broker, 'export', 'plain', exported)
-    await samsa(broker, 'import', 'payments', exported)
-    await broker.seed({ topics: { payments: { file: exported } } })
-    await samsa(
-      broker,
-      'import',
-      'payments',
-      file('bytes.jsonl', '{"key":null,"value":{"base64":"eA=="}}'),
-    )
-    await samsa(broker, 'import', 'payments', file('x.txt', 'x\n'), '--skip-schemas')
-    await samsa(broker, 'produce', 'payments', 'x', '--skip-schemas')
-    await samsa(broker, 'produce', 'payments', '--file', file('x.txt', 'x\n'), '--raw')
-    await topic.produce({ value: Buffer.from('x') })
-    await broker.seed({ topics: { payments: { records: [{ value: 'x' }], valueSchema: null } } })
-    await broker.topic('payments').produce('x')
-    t.strictSame(await stored(broker, 'value'), Array(9).fill('x'))
-  },
-)
+  const exported = file('export.jsonl', '')
+  await samsa(broker, 'export', 'plain', exported)
+  await samsa(broker, 'import', 'payments', exported, '--skip-schemas')
+  await samsa(
+    broker,
+    'import',
+    'payments',
+    file('bytes.jsonl', '{"key":null,"value":{"base64":"eA=="}}'),
+  )
+  await samsa(broker, 'import', 'payments', file('x.txt', 'x\n'), '--skip-schemas')
+  await samsa(broker, 'produce', 'payments', 'x', '--skip-schemas')
+  await samsa(broker, 'produce', 'payments', '--file', file('x.txt', 'x\n'), '--raw')
+  await topic.produce({ value: Buffer.from('x') })
+  await broker.seed({ topics: { payments: { records: [{ value: 'x' }], valueSchema: null } } })
+  await broker.topic('payments').produce('x')
+  t.strictSame(await stored(broker, 'value'), Array(8).fill('x'))
+})
 
 t.test('a schema with a rule for writing is refused', async (t) => {
   await using broker = await startBroker({ schemaRegistry: true })

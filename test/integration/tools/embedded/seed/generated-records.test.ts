@@ -108,7 +108,7 @@ t.test('an invalid generator writes nothing', async (t) => {
   await using broker = await startBroker({ profile: 'fast' })
   const template = { id: '{{counter({"start": 9223372036854775807})}}' }
   const cases: [object, RegExp][] = [
-    [{ generate: { count: 1 } }, /generate requires a template, or a subject/],
+    [{ generate: { count: 1 } }, /generate requires a template, or a valueSchema/],
     [{ generate: { count: 2e6, template } }, /generate\.count must be at most 1000000/],
     [{ generate: { count: 1, template, keys: 2 } }, /generate\.keys requires keyField/],
     [{ generate: { count: 1, template }, records: [] }, /generate cannot be used with records/],

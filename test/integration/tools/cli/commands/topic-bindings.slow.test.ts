@@ -1,0 +1,434 @@
+import { readFileSync } from 'node:fs'
+import { t } from '#tap'
+import { type Random, seededRandom } from '../../../../../src/env/random.ts'
+import { type RunningBroker, type Seed, startBroker } from '../../../../../src/index.ts'
+import { runCommand } from '../../../../../src/tools/cli/run.ts'
+import { assertMatch } from '../../../../support/assert-match.ts'
+import { fileWriter, record, samsa } from '../../../../support/schema-registry/schema-commands.ts'
+
+const file = fileWriter(t)
+const START = { controlPort: 0 } as const
+
+/** A value with its encoding, which the test computes itself. */
+interface Sample {
+  readonly value: unknown
+  readonly payload: Buffer
+}
+
+interface Format {
+  readonly file: string
+  readonly message?: string
+  /** The Protobuf message indexes that follow a schema id. */
+  readonly indexes?: readonly number[]
+  sample(name: string, count: number): Sample
+}
+
+const bytes = (...parts: readonly (number | string)[]): Buffer =>
+  Buffer.concat(
+    parts.map((part) => (typeof part === 'number' ? Buffer.of(part) : Buffer.from(part))),
+  )
+const sizeOf = (text: string): number => Buffer.byteLength(text)
+
+file('shop/meta.proto', 'syntax = "proto3"; package shop; message Meta { string name = 1; }')
+const EVENT_PROTO = file(
+  'event.proto',
+  `syntax = "proto3"; package shop; import "shop/meta.proto";
+   message First { bool flag = 1; }
+   message Event { Meta meta = 1; int32 count = 2; }`,
+)
+const EVENT_AVSC = file('event.avsc', record('Event', { count: 'int', name: 'string' }))
+
+const FORMATS: Readonly<Record<string, Format>> = {
+  protobuf: {
+    file: EVENT_PROTO,
+    message: 'Event',
+    indexes: [2, 2],
+    sample: (name, count) => ({
+      value: { meta: { name }, count: count + 1 },
+      payload: bytes(0x0a, sizeOf(name) + 2, 0x0a, sizeOf(name), name, 0x10, count + 1),
+    }),
+  },
+  // With a count of 0, its data starts like a schema id.
+  avro: {
+    file: EVENT_AVSC,
+    sample: (name, count) => ({
+      value: { count, name },
+      payload: bytes(2 * count, 2 * sizeOf(name), name),
+    }),
+  },
+  json: {
+    file: file('event.json', { properties: { name: { type: 'string' } }, required: ['name'] }),
+    sample: (name) => ({ value: { name }, payload: bytes(JSON.stringify({ name })) }),
+  },
+  string: {
+    file: file('name.avsc', '"string"'),
+    sample: (name) => ({ value: name, payload: bytes(2 * sizeOf(name), name) }),
+  },
+}
+
+const textOf = (value: unknown): string =>
+  typeof value === 'string' ? value : JSON.stringify(value)
+
+/** Runs a command as the test of a kit or of `samsa exec` does. */
+const command = (broker: RunningBroker, name: string, ...args: string[]) =>
+  runCommand(name, args, { SAMSA_CONTROL_URL: broker.controlUrl }, undefined, {
+    notify: (notice) => t.fail(notice),
+    printStderr: () => {},
+  })
+
+async function http(broker: RunningBroker, path: string, body?: object) {
+  const response = await fetch(`${broker.controlUrl}${path}`, {
+    method: body ? 'POST' : 'GET',
+    headers: { 'content-type': 'application/json' },
+    body: body ? JSON.stringify(body) : null,
+  })
+  const json = JSON.parse(await response.text())
+  if (!response.ok) throw new Error(json.error.message)
+  return json
+}
+
+const PAGE = '/console/api/topics/events'
+const FIRST_PAGE = { at: { edge: 'oldest' }, direction: 'after' }
+
+async function produceInConsole(broker: RunningBroker, json: string): Promise<void> {
+  const { subject, message } = (await http(broker, `${PAGE}/schemas`)).value
+  const owner = subject ? `/console/api/schemas/${subject}` : PAGE
+  const { base64 } = await http(broker, `${owner}/serialize`, { json, part: 'value', message })
+  await http(broker, `${PAGE}/records`, { records: [{ value: { base64 } }] })
+}
+
+const rowOf = (value: unknown): string => `${JSON.stringify({ key: null, value })}\n`
+
+const WRITERS: Readonly<
+  Record<string, (broker: RunningBroker, value: unknown) => Promise<unknown>>
+> = {
+  'the test API': (broker, value) => broker.topic('events').produce({ value: value as object }),
+  'the test API with text': (broker, value) => broker.topic('events').produce(textOf(value)),
+  'a kit': (broker, value) =>
+    http(broker, '/topics/events/records', { records: [{ value: textOf(value) }] }),
+  'a later seed': (broker, value) =>
+    broker.seed({ topics: { events: { records: [{ value: textOf(value) }] } } }),
+  "a seed's file": (broker, value) =>
+    broker.seed({ topics: { events: { file: file('rows.jsonl', rowOf(value)) } } }),
+  'a data file as a seed': (broker, value) =>
+    command(broker, 'seed', file('events.jsonl', rowOf(value))),
+  produce: (broker, value) => command(broker, 'produce', 'events', textOf(value)),
+  'produce with blank lines': (broker, value) =>
+    command(
+      broker,
+      'produce',
+      'events',
+      '--file',
+      file('a.txt', `\n${JSON.stringify(value)}\n \n`),
+    ),
+  'import of records': (broker, value) =>
+    command(broker, 'import', 'events', file('rows.jsonl', rowOf(value))),
+  'import of events': (broker, value) =>
+    command(broker, 'import', 'events', file('a.jsonl', `${JSON.stringify(value)}\n`)),
+  'import of lines': (broker, value) =>
+    command(broker, 'import', 'events', file('a.txt', `${textOf(value)}\n`), '--format', 'lines'),
+  generate: (broker, value) =>
+    command(
+      broker,
+      'generate',
+      'events',
+      '-n1',
+      '--template',
+      file('t.json', JSON.stringify(value)),
+    ),
+  "the console's Produce": (broker, value) => produceInConsole(broker, textOf(value)),
+  "the console's Import": (broker, value) =>
+    http(broker, `${PAGE}/import-file`, {
+      name: 'a.jsonl',
+      base64: Buffer.from(rowOf(value)).toString('base64'),
+    }),
+}
+
+type Decoded = { readonly decodedValue?: unknown }
+const decodedValues = (records: readonly Decoded[]) => records.map((each) => each.decodedValue)
+
+const READERS: Readonly<Record<string, (broker: RunningBroker) => Promise<readonly unknown[]>>> = {
+  'the test API': async (broker) => decodedValues(await broker.topic('events').records()),
+  'a kit': async (broker) =>
+    decodedValues((await http(broker, '/topics/events/records?decode=true')).records),
+  records: async (broker) =>
+    decodedValues(
+      JSON.parse((await command(broker, 'records', 'events', '--json')).join('')).records,
+    ),
+  consume: async (broker) =>
+    (await command(broker, 'consume', 'events', '--exit')).map((line) => JSON.parse(line)),
+  'the console': async (broker) =>
+    (await http(broker, `${PAGE}/messages`, FIRST_PAGE)).rows.map(
+      (row: { value: { decoded: { json: string } } }) => JSON.parse(row.value.decoded.json),
+    ),
+}
+
+const NAMES = [
+  'Ada',
+  '007',
+  '12',
+  'true',
+  'größe ✓',
+  'a b',
+  'say "hi"',
+  'back\\slash',
+  '2026-01-15',
+]
+const pick = <T>(random: Random, items: readonly T[]): T => items[random.int(items.length)]!
+
+function seedOf({ file, message }: Format, hasRegistry: boolean, first: unknown): Seed {
+  const records = [{ value: first as object }]
+  if (!hasRegistry) return { topics: { events: { valueSchema: { file, message }, records } } }
+  return {
+    schemas: { shop: { versions: [{ schema: file, id: 7 }] } },
+    topics: { events: { valueSchema: { subject: 'shop', message }, records } },
+  }
+}
+
+for (const [index, [name, format]] of Object.entries(FORMATS).entries()) {
+  for (const hasRegistry of [false, true]) {
+    t.test(
+      `every entry point agrees on ${name} ${hasRegistry ? 'with' : 'without'} a registry`,
+      async (t) => {
+        const random = seededRandom(2 * index + Number(hasRegistry))
+        const next = (): Sample => format.sample(pick(random, NAMES), pick(random, [0, 0, 1, 63]))
+        const samples = [next()]
+        await using broker = await startBroker({
+          ...START,
+          seed: seedOf(format, hasRegistry, samples[0]!.value),
+        })
+        const prefix = hasRegistry ? bytes(0, 0, 0, 0, 7, ...(format.indexes ?? [])) : bytes()
+        const stored = async () =>
+          (await broker.topic('events').records()).map((each) => each.valueBytes!.toString('hex'))
+        const expected = () =>
+          samples.map((each) => Buffer.concat([prefix, each.payload]).toString('hex'))
+        for (const [writer, write] of Object.entries(WRITERS)) {
+          samples.push(next())
+          await write(broker, samples.at(-1)!.value)
+          t.strictSame(await stored(), expected(), writer)
+        }
+        const backup = file('backup.jsonl', '')
+        await command(broker, 'export', 'events', backup)
+        await command(broker, 'import', 'events', backup)
+        await command(broker, 'resend', 'events', '--to', 'events')
+        samples.push(...samples, ...samples, ...samples)
+        t.strictSame(await stored(), expected(), 'an export and a resend keep their bytes')
+        const values = samples.map(({ value }) => value)
+        for (const [reader, read] of Object.entries(READERS))
+          t.strictSame(await read(broker), values, reader)
+        t.equal(broker.topics().includes('_schemas'), hasRegistry)
+      },
+    )
+  }
+}
+
+const PLAIN_EVENTS = { valueSchema: { file: EVENT_PROTO, message: 'Event' } }
+const hexValues = async (broker: RunningBroker, topic: string) =>
+  (await broker.topic(topic).records()).map((each) => each.valueBytes!.toString('hex'))
+
+t.test('filters, generators, previews and replays use a schema file', async (t) => {
+  const events = { ...PLAIN_EVENTS, keySchema: { file: FORMATS.string!.file }, keyField: 'count' }
+  const seed = { topics: { events: { ...events, generate: { count: 3, template: { count: 5 } } } } }
+  await using broker = await startBroker({ ...START, seed })
+  await command(broker, 'produce', 'events', '{"count":6}', '--key', 'k')
+  t.strictSame(
+    await command(broker, 'consume', 'events', '-e', '--filter', 'count>5', '-f', '%k %s\\n'),
+    ['"k" {"count":6}'],
+  )
+  const conditions = [{ place: 'json', name: 'count', operator: 'is', text: '5' }]
+  t.equal((await http(broker, `${PAGE}/messages`, { ...FIRST_PAGE, conditions })).rows.length, 3)
+  t.match(await http(broker, `${PAGE}/example`), { json: /"meta"/ })
+  t.match((await command(broker, 'generate', 'events', '--dry-run')).join('\n'), /"meta"/)
+  const schema = file(
+    'at.avsc',
+    record('At', { at: { type: 'long', logicalType: 'timestamp-millis' } }),
+  )
+  const rows = file('at.jsonl', '{"at":"2020-01-01T00:00:00Z"}\n')
+  await command(
+    broker,
+    'import',
+    'times',
+    rows,
+    '--value-schema',
+    schema,
+    '--rate',
+    '100',
+    '--shift-field',
+    'at',
+  )
+  const [shifted] = await command(broker, 'consume', 'times', '-e', '--value-schema', schema)
+  t.ok(JSON.parse(shifted!).at > Date.UTC(2026, 0))
+})
+
+t.test('options override the binding, and those for reading also write', async (t) => {
+  const schemas = { other: { versions: [{ schema: '"int"' }] } }
+  await using broker = await startBroker({
+    ...START,
+    seed: { schemas, topics: { events: PLAIN_EVENTS } },
+  })
+  const produce = (...args: string[]) => command(broker, 'produce', 'events', ...args)
+  await produce('{"flag":true}', '--value-message', 'First')
+  await produce('{"count":1}', '--value-schema', EVENT_PROTO)
+  await produce('{"count":1,"name":""}', '--value-schema', EVENT_AVSC)
+  await produce('a', '--value-schema', file('bytes.avsc', '"bytes"'))
+  await produce('1', '--value-subject', 'other')
+  await produce('a', '--skip-schemas')
+  t.strictSame(await hexValues(broker, 'events'), [
+    '0801',
+    '1001',
+    '0200',
+    '0261',
+    '000000000102',
+    '61',
+  ])
+  t.strictSame(
+    await command(broker, 'consume', 'events', '--until=1', '--value-message', 'First'),
+    ['{"flag":true}'],
+  )
+  await t.rejects(produce('{}', '--value-version', '1'), /version requires a subject/)
+  await t.rejects(
+    produce('{}', '--value-schema', EVENT_AVSC, '--value-subject', 'a'),
+    /cannot be used with/,
+  )
+  await t.rejects(produce('{}', '--proto-path', '.'), /--proto-path requires/)
+  await t.rejects(produce('{"x":1}'), /event\.proto.*--skip-schemas/)
+  await t.rejects(
+    broker.topic('events').produce({ value: { x: 1 } }),
+    /does not match .*event\.proto/,
+  )
+})
+
+t.test('a command refuses a topic whose subject is missing', async (t) => {
+  await using broker = await startBroker({
+    ...START,
+    seed: { topics: { a: { valueSchema: 'b' } } },
+  })
+  await t.rejects(command(broker, 'produce', 'a', '1'), /seed names the subject b/)
+  await broker.seed({ schemas: { c: { versions: [{ schema: '"int"' }] } } })
+  await t.rejects(command(broker, 'produce', 'a', '1'), /seed names the subject b/)
+  await command(broker, 'produce', 'a', '1', '--skip-schemas')
+})
+
+t.test('an invalid binding fails the seed, also without records', async (t) => {
+  for (const [valueSchema, error] of [
+    [{ file: EVENT_PROTO, message: 'Evnt' }, /valueSchema: .*no message Evnt; its messages are/],
+    [{ file: EVENT_AVSC, message: 'Event' }, /requires Protobuf/],
+    [{ file: 'none.proto' }, /valueSchema: none.proto: no such file/],
+    [{ file: file('bad.proto', 'message {') }, /valueSchema: .*bad.proto/],
+    [{ file: file('event.txt', '') }, /must end in .avsc/],
+    [{ file: EVENT_PROTO, subject: 'a' }, /either subject.* or file/],
+    [{ file: '' }, /valueSchema.file must be a string/],
+    [EVENT_PROTO, /is a file.*\{ file: /],
+  ] as const) {
+    await t.rejects(startBroker({ seed: { topics: { events: { valueSchema } } } }), error)
+  }
+})
+
+t.test('an export or a resend without any record of the schema is refused', async (t) => {
+  const seed = {
+    schemas: { 'pay-value': { versions: [{ schema: EVENT_AVSC }] } },
+    topics: {
+      pay: {},
+      events: PLAIN_EVENTS,
+      plain: { records: [{ value: '{"count":1}' }, { key: 'a', value: null }] },
+    },
+  }
+  await using broker = await startBroker({ ...START, seed })
+  const exported = file('plain.jsonl', '')
+  await command(broker, 'export', 'plain', exported)
+  const upload = { name: 'a.jsonl', base64: readFileSync(exported, 'base64') }
+  for (const [topic, problem] of [
+    ['pay', /No value has a schema id, but topic pay uses the schema of pay-value/],
+    ['events', /No value matches .*event.proto/],
+  ] as const) {
+    await t.rejects(command(broker, 'import', topic, exported), problem)
+    await t.rejects(command(broker, 'resend', 'plain', '--to', topic), problem)
+    await t.rejects(broker.seed({ topics: { [topic]: { file: exported } } }), problem)
+    await t.rejects(http(broker, `/console/api/topics/${topic}/import-file`, upload), problem)
+    const confirm = { count: 2, to: topic }
+    assertMatch(t, await http(broker, '/console/api/topics/plain/resend', { confirm }), {
+      warnings: [problem],
+    })
+    t.equal(await broker.topic(topic).count(), 0)
+    await command(broker, 'import', topic, exported, '--skip-schemas')
+    await command(broker, 'resend', 'plain', '--to', topic, '--skip-schemas')
+    t.equal(await broker.topic(topic).count(), 4)
+  }
+  await command(broker, 'import', 'events', exported, '--value-schema', EVENT_PROTO)
+  await broker.seed({ topics: { events: { ...PLAIN_EVENTS, file: exported } } })
+  const serialized = (await broker.topic('events').records()).filter((each) => each.decodedValue)
+  t.strictSame(decodedValues(serialized), [{ count: 1 }, { count: 1 }])
+
+  await broker.topic('pay').produce({ value: { count: 1, name: 'a' } })
+  const backup = file('mixed.jsonl', '')
+  await command(broker, 'export', 'pay', backup)
+  await command(broker, 'import', 'pay', backup)
+  await command(broker, 'resend', 'pay', '--to', 'pay')
+  t.equal(await broker.topic('pay').count(), 20, 'one valid record is enough')
+  await broker.seed({ topics: { bare: { valueSchema: { file: EVENT_AVSC } } } })
+  await t.rejects(command(broker, 'import', 'bare', backup), /without a schema id/)
+})
+
+t.test("a later seed's null leaves the records of an earlier seed serialized", async (t) => {
+  const schemas = { 'pay-value': { versions: [{ schema: '"int"' }] } }
+  const seed = [
+    { schemas, topics: { pay: { records: [{ value: 1 }] } } },
+    { topics: { pay: { valueSchema: null, records: [{ value: 'a' }] } } },
+  ]
+  await using broker = await startBroker({ seed })
+  t.strictSame(await hexValues(broker, 'pay'), ['000000000102', '61'])
+})
+
+t.test('without a visible registry, the last value shows that a topic has a schema', async (t) => {
+  const withValues = (...values: (Buffer | null)[]) => ({
+    records: values.map((value) => ({ value })),
+  })
+  const topics = {
+    pay: withValues(bytes(0, 0, 0, 0, 1, 2), null),
+    longs: withValues(bytes(0, 0, 0, 0, 1, 2, 3, 4)),
+    hashes: withValues(bytes(0, 9, 9, 9, 9, 9)),
+    texts: withValues(bytes(0, 0, 0, 0, 1, 2), bytes('a')),
+  }
+  await using broker = await startBroker({ seed: { topics } })
+  const rows = file('a.jsonl', '{"amount":2}\n')
+  await t.rejects(samsa(broker, 'produce', 'pay', '{"amount":2}'), /topic pay have the schema id 1/)
+  await t.rejects(samsa(broker, 'import', 'pay', rows), /topic pay have the schema id 1/)
+  await samsa(broker, 'resend', 'pay', '--to', 'pay')
+  await samsa(broker, 'produce', 'pay', 'a', '--skip-schemas')
+  for (const topic of ['longs', 'hashes', 'texts', 'new'])
+    t.strictSame((await samsa(broker, 'produce', topic, 'a')).notices, [], topic)
+})
+
+t.test(
+  'tables and the console show dates and times as they are written, and JSON as numbers',
+  async (t) => {
+    const value = {
+      date: '2027-07-01',
+      'time-millis': '10:00:00.500',
+      'time-micros': '00:00:00',
+      'timestamp-millis': '1969-12-31T23:59:59.999Z',
+      'timestamp-nanos': '2026-01-15T10:00:00.000000001Z',
+      'local-timestamp-micros': '2026-01-15T10:00:00',
+    }
+    const fields = Object.keys(value).map((logicalType, i) => {
+      const type = i < 2 ? 'int' : 'long'
+      return [`f${i}`, ['null', { type, logicalType }]]
+    })
+    const schema = record('Times', { name: 'string', ...Object.fromEntries(fields), n: 'int' })
+    const times = Object.values(value).map((text, i) => [`f${i}`, text])
+    const text = JSON.stringify({ name: 'größe', ...Object.fromEntries(times), n: 1 })
+    const seed = { schemas: { 'events-value': { versions: [{ schema }] } } }
+    await using broker = await startBroker({ ...START, seed })
+    await broker.topic('events').produce(text)
+    t.ok((await command(broker, 'records', 'events'))[1]!.endsWith(text))
+    t.match((await command(broker, 'records', 'events', '--json'))[0], /"f0":21000,/)
+    t.match((await command(broker, 'consume', 'events', '-e'))[0], /"f0":21000,/)
+    const columns = [
+      { place: 'json', name: 'f0' },
+      { place: 'json', name: 'n' },
+    ]
+    const [row] = (await http(broker, `${PAGE}/messages`, { ...FIRST_PAGE, columns })).rows
+    t.equal(row.value.decoded.readable, text)
+    t.strictSame(row.cells, ['2027-07-01', '1'])
+  },
+)
