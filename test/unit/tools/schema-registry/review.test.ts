@@ -92,6 +92,8 @@ testChanges<unknown>(
     [enumOf(['A', 'B']), enumOf(['A'], { default: 'A' }), /^yes .*get its default A/, YES],
     [time('millis'), time('micros'), /^no .*wrong values/, /^no .*wrong values/],
     ['long', time('millis'), /^yes .*does not convert/, /^yes .*does not convert/],
+    ['bytes', decimal(9), /^yes .*does not convert/, /^yes .*does not convert/],
+    ['string', decimal(9), /^no .*wrong values/, /^no .*are lost/],
     ['long', 'double', /^no .*rounds large numbers/, /^no/],
     [decimal(9), decimal(5), /^yes .*up to 9 digits, but the new schema allows 5/, YES],
     [
@@ -199,6 +201,7 @@ testChanges<string>(
     ],
     ['reserved 2;', 'int64 b = 2;', /^yes .*number 2, which the old schema reserves/, YES],
     ['reserved 2;', 'int64 b = 3;', YES, YES],
+    ['M next = 1;', 'M next = 1; repeated M more = 2;', YES, YES],
     ['', 'message N { string s = 1; } N n = 2;', YES, YES],
     [
       'message X { int64 units = 1; } X x = 1;',
