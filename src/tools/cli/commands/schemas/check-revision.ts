@@ -63,7 +63,7 @@ export async function checkRevision(
       tree: { storage: revision, name: revision.nameOf(earlierPath) },
     })
     for (const each of old.importPaths) {
-      if (!revision.files.has(each)) results.sharedImports.add(shown(each))
+      if (!revision.files.has(absolutePath(each))) results.sharedImports.add(shown(each))
     }
     if (JSON.stringify(old.source) === JSON.stringify(edited.source))
       results.unchanged.push(edited.name)

@@ -76,7 +76,8 @@ export class Revision implements SchemaStorage {
   }
 
   /** Reads a file that git does not know, such as a downloaded dependency, from the disk. */
-  read(path: string, maxMib: number): Buffer | undefined {
+  read(given: string, maxMib: number): Buffer | undefined {
+    const path = absolutePath(given)
     if (this.files.has(path))
       return this.#contents.getOrInsertComputed(path, () => this.#blob(path))
     return this.tracked.has(path) ? undefined : diskStorage.read(path, maxMib)
