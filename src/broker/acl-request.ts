@@ -1,6 +1,8 @@
 import type { Logger } from '../env/logger.ts'
 import { CLOSE_CONNECTION, type RequestContext } from '../network/handler.ts'
+import { addReason } from '../network/rejections.ts'
 import { ErrorCode, KafkaError } from '../protocol/errors.ts'
+import { otherReason } from '../protocol/rejection.ts'
 import type { Authorizer } from '../security/authorizer.ts'
 
 /** The `UNKNOWN` code of every ACL enum. Clients must not send it. */
@@ -24,7 +26,7 @@ export interface AclRequestServices {
  */
 export function handleAclRequest<R>(
   { authorizer, logger }: AclRequestServices,
-  { connectionId }: RequestContext,
+  context: RequestContext,
   entries: readonly AclEntry[],
   disabled: string,
   handle: () => R,
@@ -33,7 +35,11 @@ export function handleAclRequest<R>(
     const unknown = Object.keys(entry).find((field) => entry[field] === UNKNOWN)
     if (unknown === undefined) continue
     const reason = `ACL field ${unknown} is UNKNOWN`
-    logger.warn({ connectionId, reason }, 'Closing connection after an invalid request')
+    addReason(context, ErrorCode.INVALID_REQUEST, otherReason(reason))
+    logger.warn(
+      { connectionId: context.connectionId, reason },
+      'Closing connection after an invalid request',
+    )
     return CLOSE_CONNECTION
   }
   if (!authorizer.isEnabled) throw new KafkaError(ErrorCode.SECURITY_DISABLED, disabled)

@@ -2,6 +2,7 @@ import type { Executor } from '../env/threads/executor.ts'
 import type { PartitionImage } from '../metadata/topic.ts'
 import { ErrorCode, KafkaError } from '../protocol/errors.ts'
 import { maxTimestamp, setMaxTimestamp } from '../protocol/records/batch.ts'
+import { explained, invalidField, otherReason, RejectionError } from '../protocol/rejection.ts'
 import {
   type AppendCallback,
   AppendOrigin,
@@ -193,9 +194,12 @@ export class Partition {
   replicaLog(currentLeaderEpoch: number): Log {
     const epoch = this.#image.leaderEpoch
     if (currentLeaderEpoch !== NO_LEADER_EPOCH && currentLeaderEpoch !== epoch) {
-      throw currentLeaderEpoch < epoch
-        ? new KafkaError(ErrorCode.FENCED_LEADER_EPOCH, `${this.name} has leader epoch ${epoch}`)
-        : new KafkaError(ErrorCode.UNKNOWN_LEADER_EPOCH, `${this.name} has leader epoch ${epoch}`)
+      const { FENCED_LEADER_EPOCH, UNKNOWN_LEADER_EPOCH } = ErrorCode
+      throw new RejectionError(
+        currentLeaderEpoch < epoch ? FENCED_LEADER_EPOCH : UNKNOWN_LEADER_EPOCH,
+        otherReason(`expected leader epoch ${epoch}, but received ${currentLeaderEpoch}`),
+        `${this.name} has leader epoch ${epoch}`,
+      )
     }
     return this.log
   }
@@ -343,9 +347,15 @@ export class Partition {
    */
   deleteRecords(offset: number): number {
     const log = this.leaderLog()
-    if (log.config.compact && !log.config.delete) throw new KafkaError(ErrorCode.POLICY_VIOLATION)
+    if (log.config.compact && !log.config.delete) {
+      throw explained(
+        ErrorCode.POLICY_VIOLATION,
+        "the topic's cleanup.policy does not include delete",
+      )
+    }
     const before = offset === UP_TO_HIGH_WATERMARK ? log.highWatermark : offset
-    if (before < 0) throw new KafkaError(ErrorCode.OFFSET_OUT_OF_RANGE)
+    if (before < 0)
+      throw invalidField(ErrorCode.OFFSET_OUT_OF_RANGE, 'offset', '-1 or more', offset)
     log.advanceLogStartOffset(before)
     return before
   }

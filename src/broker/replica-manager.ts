@@ -8,6 +8,12 @@ import type { MetadataImage } from '../metadata/image.ts'
 import type { MetadataPublisher } from '../metadata/loader.ts'
 import type { TopicImage } from '../metadata/topic.ts'
 import { ErrorCode, errorName, KafkaError } from '../protocol/errors.ts'
+import {
+  explained,
+  missingPartition,
+  RejectionError,
+  type RejectionReason,
+} from '../protocol/rejection.ts'
 import type { LogManager } from '../storage/directories/log-manager.ts'
 import type { LogConfig } from '../storage/log/log-config.ts'
 import type { DirectoryAssignment } from './cluster/directory-assignments.ts'
@@ -137,6 +143,11 @@ export class ReplicaManager implements MetadataPublisher {
     return this.#image?.topicsByName.get(topic)?.partitions.has(partition) ?? false
   }
 
+  /** Describes a partition that does not exist. */
+  whyMissing(topic: string, partition: number): RejectionReason {
+    return missingPartition(topic, partition, this.#image?.topicsByName.get(topic))
+  }
+
   /** Returns whether the partition exists but has no replica on this broker. */
   isRemote(topic: string, partition: number): boolean {
     const image = this.#image?.topicsByName.get(topic)?.partitions.get(partition)
@@ -196,7 +207,10 @@ export class ReplicaManager implements MetadataPublisher {
   ): void {
     const isStillReached = (): boolean => {
       if (this.partition(partition.topic, partition.partition) === partition) return isReached()
-      throw new KafkaError(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION)
+      throw explained(
+        ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
+        'the partition was removed while the request waited',
+      )
     }
     const operation = new DelayedReplication(isStillReached, done)
     this.purgatory.tryCompleteElseWatch(operation, [partition], timeoutMs)
@@ -245,8 +259,9 @@ export class ReplicaManager implements MetadataPublisher {
     const topicImage = this.#image?.topicsByName.get(topic)
     const image = topicImage?.partitions.get(partition)
     if (topicImage === undefined || image === undefined) {
-      throw new KafkaError(
+      throw new RejectionError(
         ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
+        this.whyMissing(topic, partition),
         `Partition ${topic}-${partition} does not exist`,
       )
     }

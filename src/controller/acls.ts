@@ -3,6 +3,7 @@ import type { Acl } from '../metadata/acl-index.ts'
 import type { NewRecord } from '../metadata/record.ts'
 import { recordVersions } from '../metadata/record-versions.ts'
 import { ErrorCode, KafkaError } from '../protocol/errors.ts'
+import { explained } from '../protocol/rejection.ts'
 import type { CreateAclsRequest, CreateAclsResponse } from '../protocol/schema/create-acls.ts'
 import type { DeleteAclsRequest, DeleteAclsResponse } from '../protocol/schema/delete-acls.ts'
 import { aclName } from '../security/acl/acl-codes.ts'
@@ -43,7 +44,7 @@ export function createAcls(
       CODES.some((kind) => FILTER_ONLY_NAMES.includes(aclName(kind, acl[kind]))),
     )
   ) {
-    throw new KafkaError(ErrorCode.UNKNOWN_SERVER_ERROR)
+    throw explained(ErrorCode.UNKNOWN_SERVER_ERROR, 'ANY and MATCH are valid only in filters')
   }
   const added = new Map<string, NewRecord>()
   const results = requested.map((acl): ApiError => {

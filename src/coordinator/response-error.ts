@@ -1,4 +1,5 @@
 import { ErrorCode, errorName, KafkaError } from '../protocol/errors.ts'
+import { withCode } from '../protocol/rejection.ts'
 
 /**
  * Maps an append error to one that makes clients retry or look up the coordinator again (Kafka's
@@ -6,7 +7,7 @@ import { ErrorCode, errorName, KafkaError } from '../protocol/errors.ts'
  */
 export function asResponseError(error: KafkaError): KafkaError {
   const code = responseCode(error.code)
-  return code === error.code ? error : new KafkaError(code, undefined, { cause: error })
+  return code === error.code ? error : withCode(error, code)
 }
 
 /** Returns whether an operation failed because this broker has lost the partition's leadership, or is handing it over. */

@@ -3,7 +3,7 @@ import { ErrorCode, KafkaError } from '../protocol/errors.ts'
 const MAX_LENGTH = 249
 
 /** Returns why a topic name is invalid, or undefined if it is valid. */
-function fault(name: string): string | undefined {
+export function topicNameFault(name: string): string | undefined {
   if (name === '') return 'the empty string is not allowed'
   if (name === '.' || name === '..') return `'${name}' is not allowed`
   if (name.length > MAX_LENGTH) {
@@ -15,12 +15,12 @@ function fault(name: string): string | undefined {
 
 /** Kafka's `Topic.isValid`. */
 export function isTopicName(name: string): boolean {
-  return fault(name) === undefined
+  return topicNameFault(name) === undefined
 }
 
 /** @throws KafkaError INVALID_TOPIC_EXCEPTION with the reason (Kafka's `Topic.validate`) */
 export function requireTopicName(name: string): void {
-  const reason = fault(name)
+  const reason = topicNameFault(name)
   if (reason === undefined) return
   throw new KafkaError(ErrorCode.INVALID_TOPIC_EXCEPTION, `Topic name is invalid: ${reason}`)
 }

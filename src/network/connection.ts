@@ -15,6 +15,7 @@ import type { Peer } from './handler.ts'
 import type { LargeRequestReader, LargeRequests } from './large-requests.ts'
 import { type MalformedLog, mayLackSizePrefix, type SuspectRequest } from './malformed-log.ts'
 import type { RefusalCode } from './refusal-code.ts'
+import { reportedReasons } from './rejections.ts'
 
 /** Time that a client gets to close its side after the server has ended the connection, in ms. */
 const LINGER_MS = 500
@@ -387,8 +388,12 @@ export class Connection implements SocketListener, LargeRequestReader {
       const event = reply.malformed
       this.#reportMalformed({ bytes: frame, hasSize: false, event, level })
     }
-    if (reply.rejected !== undefined)
-      this.owner.malformedLog.reportRejections(reply.rejected, frame)
+    const { rejected } = reply
+    if (rejected !== undefined) {
+      const { malformedLog, frameListener } = this.owner
+      malformedLog.reportRejections(rejected, frame)
+      frameListener?.rejected?.(this.peer, rejected.correlationId, reportedReasons(rejected))
+    }
     if (reply.isDoneWithBytes) this.owner.memory.release(frame)
     this.owner.inFlightBytesChanged(-request.bytes)
     while (this.#inFlight.first?.reply !== undefined) {

@@ -20,7 +20,6 @@ import { credentialsOffset, withoutLengths } from '../protocol/mistakes/credenti
 import { isPromise } from '../util/is-promise.ts'
 import { isRangeError } from '../util/realms.ts'
 import {
-  addRejection,
   CLOSE_CONNECTION,
   type Handler,
   type HandlerResponse,
@@ -33,6 +32,7 @@ import {
 import { type Exchange, InterceptorChain, type RequestInterceptor } from './interceptor.ts'
 import type { RequestQuotas } from './quotas.ts'
 import type { RefusalCode } from './refusal-code.ts'
+import { addRejection } from './rejections.ts'
 import type { RequestObserver } from './request-observer.ts'
 import { asKafkaError } from './unexpected-error.ts'
 import { listedApis, servedVersions } from './versions.ts'

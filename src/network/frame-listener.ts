@@ -1,5 +1,6 @@
 import type { Peer } from './handler.ts'
 import type { RefusalCode } from './refusal-code.ts'
+import type { ReportedReason } from './rejections.ts'
 
 /**
  * Observes the frames on a server's connections, in order. The buffers belong to the connection, so a listener must
@@ -19,6 +20,8 @@ export interface FrameListener {
    * @param length the full size without the prefix, if `frame` is truncated
    */
   responded(peer: Peer, frame: readonly Buffer[], length?: number): void
+  /** Reports the recorded reasons of a pending request, before its response. */
+  rejected?(peer: Peer, correlationId: number, reasons: readonly ReportedReason[]): void
   /**
    * Reports why the server closes the connection.
    *

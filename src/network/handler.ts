@@ -1,8 +1,8 @@
 import type { Message } from '../protocol/codec/index.ts'
-import type { ErrorCode, KafkaError } from '../protocol/errors.ts'
-import { type RejectionReason, reasonOf } from '../protocol/rejection.ts'
+import type { KafkaError } from '../protocol/errors.ts'
 import type { SaslAuthenticateResponse } from '../protocol/schema/sasl-authenticate.ts'
 import type { SaslHandshakeResponse } from '../protocol/schema/sasl-handshake.ts'
+import type { Rejections } from './rejections.ts'
 
 /** The principal of unauthenticated clients. */
 export const ANONYMOUS = 'User:ANONYMOUS'
@@ -86,18 +86,6 @@ export interface FetchControl {
   onMustRespond: (() => void) | undefined
 }
 
-/** The failure of a request, or of one of its partitions. */
-export interface Rejection {
-  readonly code: ErrorCode
-  /** Undefined if the error code is all that the broker knows. */
-  readonly reason: RejectionReason | undefined
-  /** Undefined if the whole request has failed. */
-  readonly topic?: string | undefined
-  readonly partition?: number | undefined
-  /** The encoding mistake of a malformed batch. It is set later, unless the log's rate limit skips the analysis. */
-  mistake?: string | undefined
-}
-
 /** A produced batch that was not appended, because its partition has one with the same sequence numbers. */
 export interface DuplicateBatch {
   readonly topic: string
@@ -116,7 +104,7 @@ export interface DuplicateBatch {
 }
 
 /** A request's header and connection state. */
-export interface RequestContext {
+export interface RequestContext extends Rejections {
   readonly peer: Peer
   readonly connectionId: string
   readonly listener: string
@@ -141,8 +129,6 @@ export interface RequestContext {
   readonly acceptsRegions?: boolean | undefined
   /** Set if the request's bytes are invalid although they decode. The server analyzes them and logs this message. */
   malformed?: string
-  /** See {@link addRejection}. */
-  rejections?: Rejection[]
   /** Set by the Produce handler. */
   duplicates?: DuplicateBatch[]
   /** Set by an interceptor to fail partitions of a fetch. Returns the error code for a partition, if any. */
@@ -150,21 +136,6 @@ export interface RequestContext {
   fetchControl?: FetchControl
   /** Undefined while no quota is configured. */
   fetchQuota?: FetchQuota
-}
-
-/** Maximum number of rejections that are recorded for one request. */
-const MAX_REJECTIONS = 20
-
-/** Records why a request or a partition has failed, because the response may have only the error code. */
-export function addRejection(
-  context: RequestContext,
-  error: KafkaError,
-  topic?: string,
-  partition?: number,
-): void {
-  context.rejections ??= []
-  if (context.rejections.length === MAX_REJECTIONS) return
-  context.rejections.push({ code: error.code, reason: reasonOf(error), topic, partition })
 }
 
 /** Returned by a handler to send no response (Produce with acks=0). */

@@ -3,7 +3,7 @@ import type { Logger } from '../env/logger.ts'
 import type { Clock } from '../env/time/clock.ts'
 import { apiName } from '../protocol/api-keys.ts'
 import { readInt32 } from '../protocol/big-endian.ts'
-import { errorName } from '../protocol/errors.ts'
+import { ErrorCode, errorName, isRetriableCode } from '../protocol/errors.ts'
 import { type FrameDiagnosis, MAX_ANALYZED_BYTES } from '../protocol/mistakes/mistake.ts'
 import { describeReason, type RejectionReason } from '../protocol/rejection.ts'
 import type { Peer, RequestContext } from './handler.ts'
@@ -19,7 +19,36 @@ const PROTOCOL_MISTAKES: readonly RejectionReason['kind'][] = [
   'append-time-flag',
   'missing-transactional-flag',
   'missing-transactional-id',
+  'repeated-partition',
 ]
+/** These have retriable error codes, but the request has caused them, and not the state of the cluster. */
+const RETRIABLE_MISTAKES: readonly RejectionReason['kind'][] = [
+  'invalid-field',
+  'session-epoch',
+  'unknown-fetch-session',
+  'unknown-partition',
+  'unknown-share-session',
+]
+/** The errors that correct clients expect, and those that the authentication logs itself. */
+const QUIET_ERRORS: ReadonlySet<ErrorCode> = new Set([
+  ErrorCode.ELECTION_NOT_NEEDED,
+  ErrorCode.ILLEGAL_SASL_STATE,
+  ErrorCode.NO_REASSIGNMENT_IN_PROGRESS,
+  ErrorCode.REBALANCE_IN_PROGRESS,
+  ErrorCode.SASL_AUTHENTICATION_FAILED,
+  ErrorCode.TOPIC_ALREADY_EXISTS,
+  ErrorCode.UNSUPPORTED_SASL_MECHANISM,
+])
+
+/** Selects the log level of a rejection. Those that occur in healthy use are only for debugging. */
+function levelOf(api: string, code: ErrorCode, { kind }: RejectionReason): keyof Logger {
+  if (PROTOCOL_MISTAKES.includes(kind)) return 'warn'
+  if (RETRIABLE_MISTAKES.includes(kind)) return 'info'
+  // The authorizer logs a denial in Kafka's format.
+  const isLogged = kind === 'not-authorized'
+  const isLookup = api.includes('Describe')
+  return isLogged || isLookup || isRetriableCode(code) || QUIET_ERRORS.has(code) ? 'debug' : 'info'
+}
 
 /** Tests whether the start of a frame looks like a Produce request without its size prefix. */
 export function mayLackSizePrefix(bytes: Buffer): boolean {
@@ -70,12 +99,23 @@ export class MalformedLog {
         this.report(peer, { bytes: frame, hasSize: false, event, level: 'warn', onAnalyzed })
         continue
       }
-      const allowed = this.#rejectionLimiter.next(() => `${clientId} ${topic} ${reason.kind}`)
+      const api = apiName(apiKey)!
+      const level = levelOf(api, code, reason)
+      const field = reason.kind === 'invalid-field' ? reason.field : ''
+      const allowed =
+        level === 'debug'
+          ? { suppressed: 0 }
+          : this.#rejectionLimiter.next(() =>
+              [clientId, api, code, topic, reason.kind, field].join(),
+            )
       if (allowed === undefined) continue
       const others = allowed.suppressed > 0 && { othersSince: allowed.suppressed }
-      this.logger[PROTOCOL_MISTAKES.includes(reason.kind) ? 'warn' : 'info'](
-        { connectionId, clientId, topic, partition, error: errorName(code), ...others },
-        `Rejected a ${apiName(apiKey)} request: ${describeReason(reason)}`,
+      const isAccepted = code === ErrorCode.NONE
+      const error = isAccepted ? undefined : errorName(code)
+      const request = `${/^[AEIOU]/.test(api) ? 'an' : 'a'} ${api} request`
+      this.logger[level](
+        { connectionId, clientId, topic, partition, error, ...others },
+        `${isAccepted ? `Accepted ${request} that loses data on Apache Kafka` : `Rejected ${request}`}: ${describeReason(reason)}`,
       )
     }
   }

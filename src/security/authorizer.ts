@@ -1,3 +1,6 @@
+import type { Rejections } from '../network/rejections.ts'
+import { ErrorCode } from '../protocol/errors.ts'
+
 /** Wire codes of Kafka's `AclOperation`. */
 export const AclOperation = {
   READ: 3,
@@ -28,6 +31,16 @@ export const ResourceType = {
 } as const
 export type ResourceType = (typeof ResourceType)[keyof typeof ResourceType]
 
+/** The error that a denial usually causes. */
+export const DENIAL_ERRORS: Readonly<Record<ResourceType, ErrorCode>> = {
+  [ResourceType.TOPIC]: ErrorCode.TOPIC_AUTHORIZATION_FAILED,
+  [ResourceType.GROUP]: ErrorCode.GROUP_AUTHORIZATION_FAILED,
+  [ResourceType.CLUSTER]: ErrorCode.CLUSTER_AUTHORIZATION_FAILED,
+  [ResourceType.TRANSACTIONAL_ID]: ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED,
+  [ResourceType.DELEGATION_TOKEN]: ErrorCode.DELEGATION_TOKEN_AUTHORIZATION_FAILED,
+  [ResourceType.USER]: ErrorCode.DELEGATION_TOKEN_AUTHORIZATION_FAILED,
+}
+
 /** The name of the only resource of type CLUSTER. */
 export const CLUSTER_NAME = 'kafka-cluster'
 
@@ -35,7 +48,7 @@ export const CLUSTER_NAME = 'kafka-cluster'
 export const THIS_NODE = 'Node:this'
 
 /** The client to authorize. */
-export interface Subject {
+export interface Subject extends Rejections {
   /** In Kafka's format, such as `User:ANONYMOUS`. */
   readonly principal: string
   /** IP address. */

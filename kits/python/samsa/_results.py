@@ -102,6 +102,7 @@ class GroupOffsets(TypedDict):
 class JournalReason(TypedDict):
     kind: str
     message: str
+    error: NotRequired[str]
     topic: NotRequired[str]
     partition: NotRequired[int]
 

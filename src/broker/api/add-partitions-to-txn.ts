@@ -10,7 +10,9 @@ import {
 import type { TransactionCoordinator } from '../../coordinator/transaction/transaction-coordinator.ts'
 import type { MetadataImage } from '../../metadata/image.ts'
 import { type Handler, handler, type RequestContext } from '../../network/handler.ts'
+import { addReason } from '../../network/rejections.ts'
 import { ErrorCode } from '../../protocol/errors.ts'
+import { missingPartition, otherReason } from '../../protocol/rejection.ts'
 import {
   AddPartitionsToTxnRequest,
   AddPartitionsToTxnResponse,
@@ -71,13 +73,31 @@ function validateTransaction(
   if (!may(ResourceType.TRANSACTIONAL_ID, transaction.transactionalId)) {
     return uniformResult(transaction, ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED)
   }
+  const checkPartition = (topic: string, partition: number): ErrorCode => {
+    const { TOPIC_AUTHORIZATION_FAILED, UNKNOWN_TOPIC_OR_PARTITION } = ErrorCode
+    if (isFromClient && isInternalTopic(topic)) {
+      return addReason(
+        context,
+        TOPIC_AUTHORIZATION_FAILED,
+        otherReason(`${topic} is an internal topic`),
+        { topic },
+      )
+    }
+    if (!may(ResourceType.TOPIC, topic)) return TOPIC_AUTHORIZATION_FAILED
+    const known = metadata.topicsByName.get(topic)
+    if (known?.partitions.has(partition)) return ErrorCode.NONE
+    return addReason(
+      context,
+      UNKNOWN_TOPIC_OR_PARTITION,
+      missingPartition(topic, partition, known),
+      { topic, partition },
+    )
+  }
   let isRefused = false
   const result = perPartitionResult(transaction, (topic, partition) => {
-    const mayWrite = !(isFromClient && isInternalTopic(topic)) && may(ResourceType.TOPIC, topic)
-    const exists = metadata.topicsByName.get(topic)?.partitions.has(partition) ?? false
-    if (mayWrite && exists) return ErrorCode.OPERATION_NOT_ATTEMPTED
-    isRefused = true
-    return mayWrite ? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION : ErrorCode.TOPIC_AUTHORIZATION_FAILED
+    const errorCode = checkPartition(topic, partition)
+    isRefused ||= errorCode !== ErrorCode.NONE
+    return errorCode || ErrorCode.OPERATION_NOT_ATTEMPTED
   })
   return isRefused ? result : undefined
 }

@@ -1,8 +1,10 @@
 import type { Logger } from '../../env/logger.ts'
 import { type Handler, handler } from '../../network/handler.ts'
+import { addRejection } from '../../network/rejections.ts'
 import { asKafkaError } from '../../network/unexpected-error.ts'
 import type { Input } from '../../protocol/codec/index.ts'
 import { ErrorCode, errorName, KafkaError } from '../../protocol/errors.ts'
+import { explained, invalidField } from '../../protocol/rejection.ts'
 import {
   AlterReplicaLogDirsRequest,
   AlterReplicaLogDirsResponse,
@@ -44,18 +46,19 @@ export const alterReplicaLogDirs = (services: AlterReplicaLogDirsServices): Hand
         try {
           alter(services, topic, partition, path)
           return ErrorCode.NONE
-        } catch (error) {
+        } catch (cause) {
           const { logger } = services
-          const { code } = asKafkaError(
-            error,
+          const error = asKafkaError(
+            cause,
             logger,
             'Unexpected error while changing the log directory of a replica',
           )
+          addRejection(context, error, { topic, partition })
           logger.warn(
-            { topic, partition, path, reason: errorName(code) },
+            { topic, partition, path, reason: errorName(error.code) },
             'Unable to change the log directory of a replica',
           )
-          return code
+          return error.code
         }
       })
     },
@@ -114,7 +117,7 @@ function alter(
   if (replicas.isRemote(topic, partition)) {
     // The replica may be about to be reassigned to this broker. Tools retry until it arrives.
     replicas.placement.prefer(topic, partition, directory)
-    throw new KafkaError(ErrorCode.REPLICA_NOT_AVAILABLE)
+    throw explained(ErrorCode.REPLICA_NOT_AVAILABLE, 'this broker has no replica of the partition')
   }
   replicas.moves.begin(replicas.partition(topic, partition), directory)
 }
@@ -122,7 +125,10 @@ function alter(
 /** @throws KafkaError LOG_DIR_NOT_FOUND; KAFKA_STORAGE_ERROR when it is offline */
 function directoryAt({ directories }: LogManager, path: string): LogDirectory {
   const directory = directories.find((each) => each.path === path)
-  if (directory === undefined) throw new KafkaError(ErrorCode.LOG_DIR_NOT_FOUND)
+  if (directory === undefined) {
+    const expected = directories.map((each) => each.path).join(' or ')
+    throw invalidField(ErrorCode.LOG_DIR_NOT_FOUND, 'path', expected, path)
+  }
   if (directory.offline) throw new KafkaError(ErrorCode.KAFKA_STORAGE_ERROR)
   return directory
 }

@@ -3,8 +3,9 @@ import type { MetadataImage } from '../../metadata/image.ts'
 import type { ListedApi } from '../../network/handler.ts'
 import { type Handler, handler } from '../../network/handler.ts'
 import { ApiKey } from '../../protocol/api-keys.ts'
-import { ErrorCode, KafkaError } from '../../protocol/errors.ts'
+import { ErrorCode } from '../../protocol/errors.ts'
 import { inHashOrder, javaHashCode } from '../../protocol/java/hash.ts'
+import { explained, invalidField } from '../../protocol/rejection.ts'
 import { ApiVersionsRequest, ApiVersionsResponse } from '../../protocol/schema/api-versions.ts'
 import type { ClientTelemetry } from '../telemetry/client-telemetry.ts'
 
@@ -42,18 +43,26 @@ export const apiVersions = ({
     handle: ({ apiVersion, peer, apis }, request) => {
       const { clientSoftwareName, clientSoftwareVersion } = request
       if ((request.clusterId === null) !== (request.nodeId === NO_NODE)) {
-        throw new KafkaError(ErrorCode.INVALID_REQUEST)
+        throw explained(
+          ErrorCode.INVALID_REQUEST,
+          'clusterId and nodeId must both be set, or neither',
+        )
       }
       if (apiVersion >= 3) {
-        if (!SOFTWARE.test(clientSoftwareName) || !SOFTWARE.test(clientSoftwareVersion)) {
-          throw new KafkaError(ErrorCode.INVALID_REQUEST)
+        for (const field of ['clientSoftwareName', 'clientSoftwareVersion'] as const) {
+          if (SOFTWARE.test(request[field])) continue
+          const expected = 'letters and digits, with dots or hyphens between them'
+          throw invalidField(ErrorCode.INVALID_REQUEST, field, expected, request[field])
         }
         peer.clientSoftwareName = clientSoftwareName
         peer.clientSoftwareVersion = clientSoftwareVersion
       }
       const isChecked = clusterId !== undefined && request.clusterId !== null
       if (isChecked && (request.clusterId !== clusterId || request.nodeId !== nodeId)) {
-        throw new KafkaError(ErrorCode.REBOOTSTRAP_REQUIRED)
+        throw explained(
+          ErrorCode.REBOOTSTRAP_REQUIRED,
+          `this is node ${nodeId} of cluster ${clusterId}, but the request is for node ${request.nodeId} of ${request.clusterId}`,
+        )
       }
       return {
         errorCode: ErrorCode.NONE,

@@ -3,6 +3,7 @@ import { type Handler, handler, type RequestContext } from '../../network/handle
 import { ErrorCode } from '../../protocol/errors.ts'
 import { METADATA_TOPIC } from '../../protocol/metadata-topic.ts'
 import { CreateTopicsRequest, CreateTopicsResponse } from '../../protocol/schema/create-topics.ts'
+import { addDenial } from '../../security/acl/standard-authorizer.ts'
 import {
   AclOperation,
   type Authorizer,
@@ -81,6 +82,7 @@ function hideUnauthorizedConfigs(
   const { name, errorCode } = topic
   if (errorCode !== ErrorCode.NONE) return topic
   if (authorizer.isAllowed(context, DESCRIBE_CONFIGS, TOPIC, name, 'optional')) return topic
+  addDenial(context, { operation: DESCRIBE_CONFIGS, type: TOPIC, resourceName: name })
   return {
     ...topic,
     topicConfigErrorCode: ErrorCode.TOPIC_AUTHORIZATION_FAILED,

@@ -2,9 +2,11 @@ import type { Disk } from '../../env/disk/disk.ts'
 import type { Logger } from '../../env/logger.ts'
 import { WorkBudget } from '../../env/time/scheduler.ts'
 import { type Handler, handler, type RequestContext } from '../../network/handler.ts'
+import { addRejection } from '../../network/rejections.ts'
 import { asKafkaError } from '../../network/unexpected-error.ts'
 import type { Input } from '../../protocol/codec/index.ts'
 import { ErrorCode, KafkaError } from '../../protocol/errors.ts'
+import { explained, RejectionError } from '../../protocol/rejection.ts'
 import {
   DeleteRecordsRequest,
   DeleteRecordsResponse,
@@ -72,9 +74,14 @@ async function deleteBefore(
       throw new KafkaError(ErrorCode.TOPIC_AUTHORIZATION_FAILED)
     }
     if (!replicas.exists(topic, partitionIndex)) {
-      throw new KafkaError(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION)
+      throw new RejectionError(
+        ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
+        replicas.whyMissing(topic, partitionIndex),
+      )
     }
-    if (isInternalTopic(topic)) throw new KafkaError(ErrorCode.INVALID_TOPIC_EXCEPTION)
+    if (isInternalTopic(topic)) {
+      throw explained(ErrorCode.INVALID_TOPIC_EXCEPTION, `${topic} is an internal topic`)
+    }
     const partition = replicas.partition(topic, partitionIndex)
     const before = partition.deleteRecords(offset)
     const { lowWatermark } = partition.leadership
@@ -90,8 +97,9 @@ async function deleteBefore(
     if (error !== null) throw error
     const reached = partition.leadership.lowWatermark
     return { partitionIndex, lowWatermark: reached, errorCode: ErrorCode.NONE }
-  } catch (error) {
-    const { code } = asKafkaError(error, logger, 'Unexpected error while deleting records')
-    return failed(partitionIndex, code)
+  } catch (cause) {
+    const error = asKafkaError(cause, logger, 'Unexpected error while deleting records')
+    addRejection(context, error, { topic, partition: partitionIndex })
+    return failed(partitionIndex, error.code)
   }
 }

@@ -3,8 +3,10 @@ import type {
   OffsetsToDescribe,
 } from '../../coordinator/group/share/offset-descriptions.ts'
 import { type Handler, handler } from '../../network/handler.ts'
+import { addReason } from '../../network/rejections.ts'
 import { ZERO_UUID } from '../../protocol/codec/index.ts'
 import { ErrorCode, errorText } from '../../protocol/errors.ts'
+import { otherReason } from '../../protocol/rejection.ts'
 import {
   DescribeShareGroupOffsetsRequest,
   DescribeShareGroupOffsetsResponse,
@@ -36,6 +38,12 @@ export const describeShareGroupOffsets = (services: ShareGroupServices): Handler
         }
         const allowed = topics.filter(({ topicName }) => may(TOPIC, topicName))
         const described = await groups.share.describeOffsets({ groupId, topics: allowed })
+        if (described.errorCode === ErrorCode.UNKNOWN_SERVER_ERROR) {
+          const reason = otherReason(
+            'the group id or a list of partitions is empty, or a partition is negative',
+          )
+          addReason(context, described.errorCode, reason, { key: groupId })
+        }
         if (described.errorCode !== ErrorCode.NONE) return described
         const forbidden = topics.filter((topic) => !allowed.includes(topic)).map(forbiddenTopic)
         return { ...described, topics: [...described.topics, ...forbidden] }

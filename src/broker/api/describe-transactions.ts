@@ -26,7 +26,10 @@ export const describeTransactions = (services: DescribeTransactionsServices): Ha
       const may = (type: ResourceType, name: string, purpose?: Purpose) =>
         authorizer.isAllowed(context, AclOperation.DESCRIBE, type, name, purpose)
       const isAllowed = (id: string) => may(ResourceType.TRANSACTIONAL_ID, id)
-      const described = await transactions.describeTransactions(transactionalIds.filter(isAllowed))
+      const described = await transactions.describeTransactions(
+        transactionalIds.filter(isAllowed),
+        context,
+      )
       const refusal = ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED
       const transactionStates = transactionalIds.map((id) =>
         isAllowed(id) ? described.shift()! : describeTransactionError(id, refusal),

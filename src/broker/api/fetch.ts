@@ -11,11 +11,19 @@ import {
   PooledResponse,
   type RequestContext,
 } from '../../network/handler.ts'
+import { addReason, addRejection } from '../../network/rejections.ts'
 import { SIZE_BYTES } from '../../protocol/big-endian.ts'
 import { encodedSize } from '../../protocol/codec/index.ts'
 import { ErrorCode, KafkaError } from '../../protocol/errors.ts'
 import { fetchingReplica } from '../../protocol/fetch-replica.ts'
 import { CompressionType } from '../../protocol/records/batch.ts'
+import {
+  fieldReason,
+  invalidField,
+  otherReason,
+  type RejectionReason,
+  unknownTopicId,
+} from '../../protocol/rejection.ts'
 import { FetchRequest, FetchResponse } from '../../protocol/schema/fetch.ts'
 import {
   AclOperation,
@@ -170,7 +178,12 @@ class Fetch {
     this.requestContext.fetchControl?.checked()
     if (this.#readable.length === 0 && !this.#context.skipped) return this.#respond(undefined)
     if (!ISOLATION_LEVELS.includes(this.request.isolationLevel)) {
-      throw new KafkaError(ErrorCode.UNKNOWN_SERVER_ERROR, 'Unknown isolation level')
+      throw invalidField(
+        ErrorCode.UNKNOWN_SERVER_ERROR,
+        'isolationLevel',
+        '0 or 1',
+        this.request.isolationLevel,
+      )
     }
     const data = this.#read(this.#readable, this.#follower)
     return isPromise(data)
@@ -199,15 +212,39 @@ class Fetch {
     return new NearestReplica(metadata, rackId, this.requestContext.listener)
   }
 
-  #check({ topic, partition }: FetchPartition): ErrorCode {
+  #check(requested: FetchPartition): ErrorCode {
+    const { topic, topicId, partition } = requested
     const injected = this.requestContext.refusePartition?.(topic, partition)
     if (injected !== undefined) return injected as ErrorCode
-    if (this.#follower && !this.#mayReplicate()) return ErrorCode.TOPIC_AUTHORIZATION_FAILED
-    if (topic === undefined) return ErrorCode.UNKNOWN_TOPIC_ID
+    if (this.#follower && !this.#mayReplicate()) {
+      const reason = otherReason(
+        `it fetched as replica ${this.#follower.id}, which needs CLUSTER_ACTION`,
+      )
+      return this.#reject(ErrorCode.TOPIC_AUTHORIZATION_FAILED, reason, requested)
+    }
+    if (topic === undefined)
+      return this.#reject(ErrorCode.UNKNOWN_TOPIC_ID, unknownTopicId(topicId), requested)
     if (!this.#follower && !this.#mayRead(topic)) return ErrorCode.TOPIC_AUTHORIZATION_FAILED
-    const exists = this.services.replicas.exists(topic, partition)
-    if (!exists) return ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
-    return this.#supportsCodecOf(topic) ? ErrorCode.NONE : ErrorCode.UNSUPPORTED_COMPRESSION_TYPE
+    const { replicas } = this.services
+    if (!replicas.exists(topic, partition)) {
+      const reason = replicas.whyMissing(topic, partition)
+      return this.#reject(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, reason, requested)
+    }
+    if (this.#supportsCodecOf(topic)) return ErrorCode.NONE
+    const reason = fieldReason(
+      'the version',
+      `${VERSION_WITH_ZSTD} or later for zstd`,
+      this.requestContext.apiVersion,
+    )
+    return this.#reject(ErrorCode.UNSUPPORTED_COMPRESSION_TYPE, reason, requested)
+  }
+
+  #reject(
+    code: ErrorCode,
+    reason: RejectionReason,
+    { topic, topicId, partition }: FetchPartition,
+  ): ErrorCode {
+    return addReason(this.requestContext, code, reason, { topic: topic ?? topicId, partition })
   }
 
   /** Only releases before Kafka 4 check the topic's `compression.type`. */
@@ -249,6 +286,7 @@ class Fetch {
       follower,
       throttle: this.#throttle,
       control: this.requestContext.fetchControl,
+      context: this.requestContext,
       isHardLimit: apiVersion < VERSION_WITH_MAX_BYTES,
       acceptsRegions: acceptsRegions === true && apiVersion >= VERSION_WITH_BATCHES,
     }).read()
@@ -344,16 +382,13 @@ class Fetch {
   ): HandlerResponse<FetchResponseData> | Promise<HandlerResponse<FetchResponseData>> {
     const { apiVersion } = this.requestContext
     if (data === undefined || apiVersion >= VERSION_WITH_BATCHES) return this.#finish(data)
-    return this.#convertAndFinish(data, apiVersion)
+    return this.#convertAndFinish(data)
   }
 
-  async #convertAndFinish(
-    data: FetchedData,
-    apiVersion: number,
-  ): Promise<HandlerResponse<FetchResponseData>> {
+  async #convertAndFinish(data: FetchedData): Promise<HandlerResponse<FetchResponseData>> {
     try {
       const { disk, replicas } = this.services
-      await convertFetched(data.partitions, apiVersion, disk, replicas.executor)
+      await convertFetched(data.partitions, this.requestContext, disk, replicas.executor)
     } catch (error) {
       data.release()
       throw error
@@ -370,10 +405,11 @@ class Fetch {
       const { errorCode, sessionId } = this.#context.finishEmpty()
       return { errorCode, sessionId, responses: [], nodeEndpoints }
     }
-    const { errorCode, sessionId, partitions } = this.#context.finish(
+    const { errorCode, reason, sessionId, partitions } = this.#context.finish(
       fetched,
       data?.positions ?? [],
     )
+    if (reason !== undefined) addReason(this.requestContext, errorCode, reason)
     const response: FetchResponseData = {
       errorCode,
       sessionId,
@@ -422,11 +458,11 @@ const VERSION_WITH_TIMESTAMPS = 2
  */
 async function convertFetched(
   fetched: readonly FetchedPartition[],
-  apiVersion: number,
+  context: RequestContext,
   disk: Disk,
   executor: Executor,
 ): Promise<void> {
-  const magic = apiVersion < VERSION_WITH_TIMESTAMPS ? 0 : 1
+  const magic = context.apiVersion < VERSION_WITH_TIMESTAMPS ? 0 : 1
   for (const { request, response } of fetched) {
     if (response.records.length === 0) continue
     await yieldToEventLoop(disk)
@@ -439,6 +475,7 @@ async function convertFetched(
       })
     } catch (error) {
       if (!(error instanceof KafkaError)) throw error
+      addRejection(context, error, request)
       Object.assign(response, failedPartition(request.partition, error.code))
     }
   }

@@ -9,7 +9,9 @@ import type { TransactionCoordinator } from '../../coordinator/transaction/trans
 import { type Clocks, pause } from '../../env/time/clock.ts'
 import type { MetadataImage } from '../../metadata/image.ts'
 import { type Handler, handler, type Peer, type RequestContext } from '../../network/handler.ts'
+import { addRejection } from '../../network/rejections.ts'
 import { ErrorCode, errorText, KafkaError } from '../../protocol/errors.ts'
+import { invalidField } from '../../protocol/rejection.ts'
 import {
   FindCoordinatorRequest,
   FindCoordinatorResponse,
@@ -123,8 +125,9 @@ class CoordinatorSearch {
     try {
       return await this.#leaderOf(this.#statePartitionOf(keyType, key))
     } catch (error) {
-      if (error instanceof KafkaError) return notFound(error)
-      throw error
+      if (!(error instanceof KafkaError)) throw error
+      addRejection(this.context, error, { key })
+      return notFound(error)
     }
   }
 
@@ -140,7 +143,12 @@ class CoordinatorSearch {
         return { topic: TRANSACTION_STATE_TOPIC, partition: () => transactions.partitionFor(key) }
       case CoordinatorType.SHARE: {
         if (this.context.apiVersion < VERSION_WITH_SHARES) {
-          throw new KafkaError(ErrorCode.INVALID_REQUEST)
+          throw invalidField(
+            ErrorCode.INVALID_REQUEST,
+            'keyType',
+            `0 or 1 before version ${VERSION_WITH_SHARES}`,
+            keyType,
+          )
         }
         requireBroker(authorizer, this.context)
         const coordinatorKey = parseCoordinatorKey(key)

@@ -1,4 +1,6 @@
 import type { Handler } from '../../network/handler.ts'
+import { ApiKey } from '../../protocol/api-keys.ts'
+import { withResponseReasons } from '../response-reasons.ts'
 import type { BrokerServices } from '../services.ts'
 import { addOffsetsToTxn } from './add-offsets-to-txn.ts'
 import { addPartitionsToTxn } from './add-partitions-to-txn.ts'
@@ -166,7 +168,34 @@ const factories: readonly HandlerFactory[] = [
   writeTxnMarkers,
 ]
 
+/** The APIs that producers and consumers send continuously. Their handlers record all reasons where they reject. */
+const FREQUENT_APIS: ReadonlySet<number> = new Set([
+  ApiKey.AddOffsetsToTxn,
+  ApiKey.AddPartitionsToTxn,
+  ApiKey.ApiVersions,
+  ApiKey.ConsumerGroupHeartbeat,
+  ApiKey.EndTxn,
+  ApiKey.Fetch,
+  ApiKey.FindCoordinator,
+  ApiKey.Heartbeat,
+  ApiKey.ListOffsets,
+  ApiKey.Metadata,
+  ApiKey.OffsetCommit,
+  ApiKey.OffsetFetch,
+  ApiKey.Produce,
+  ApiKey.ShareAcknowledge,
+  ApiKey.ShareFetch,
+  ApiKey.ShareGroupHeartbeat,
+  ApiKey.StreamsGroupHeartbeat,
+  ApiKey.TxnOffsetCommit,
+  ApiKey.WriteTxnMarkers,
+])
+
 /** Creates a broker's request handlers. */
 export function createHandlers(services: BrokerServices): readonly Handler[] {
-  return factories.map((factory) => factory(services))
+  return factories.map((factory) => {
+    const handler = factory(services)
+    if (FREQUENT_APIS.has(handler.request.key)) return handler
+    return withResponseReasons(handler, services.metadata)
+  })
 }

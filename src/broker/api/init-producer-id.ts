@@ -1,6 +1,7 @@
 import type { TransactionCoordinator } from '../../coordinator/transaction/transaction-coordinator.ts'
 import { type Handler, handler, type RequestContext } from '../../network/handler.ts'
 import { ErrorCode, KafkaError } from '../../protocol/errors.ts'
+import { invalidField } from '../../protocol/rejection.ts'
 import {
   InitProducerIdRequest,
   InitProducerIdResponse,
@@ -31,7 +32,13 @@ export const initProducerId = ({ authorizer, transactions }: InitProducerIdServi
       requireAllowed(authorizer, context, request)
       const hasId = request.producerId !== NO_PRODUCER_ID
       if (hasId !== (request.producerEpoch !== NO_PRODUCER_EPOCH)) {
-        throw new KafkaError(ErrorCode.INVALID_REQUEST)
+        const expected = hasId ? 'set if producerId is set' : '-1 if producerId is -1'
+        throw invalidField(
+          ErrorCode.INVALID_REQUEST,
+          'producerEpoch',
+          expected,
+          request.producerEpoch,
+        )
       }
       return transactions.initProducerId(context, request)
     },

@@ -1,8 +1,10 @@
-import { type JoinResponse, joinError } from '../../coordinator/group/classic/responses.ts'
+import {
+  explainInterruption,
+  type JoinResponse,
+  joinError,
+} from '../../coordinator/group/classic/responses.ts'
 import type { GroupCoordinator } from '../../coordinator/group/group-coordinator.ts'
-import { addRejection, type Handler, handler, type RequestContext } from '../../network/handler.ts'
-import { ErrorCode } from '../../protocol/errors.ts'
-import { RejectionError } from '../../protocol/rejection.ts'
+import { type Handler, handler, type RequestContext } from '../../network/handler.ts'
 import { JoinGroupRequest, JoinGroupResponse } from '../../protocol/schema/join-group.ts'
 import { AclOperation, type Authorizer, ResourceType } from '../../security/authorizer.ts'
 import { requireGroup } from '../groups/group-access.ts'
@@ -30,9 +32,7 @@ export const joinGroup = ({
           'optional-logged',
         )
       const response = await groups.joinGroup(context, request, mayDescribe)
-      const isEmpty = request.protocolType === '' || request.protocols.length === 0
-      if (isEmpty && response.errorCode === ErrorCode.INCONSISTENT_GROUP_PROTOCOL)
-        addRejection(context, new RejectionError(response.errorCode, { kind: 'empty-protocol' }))
+      explainInterruption(context, response.errorCode)
       return forVersion(context, response)
     },
     refuse: (_, { code }, context) => forVersion(context, joinError(code)),

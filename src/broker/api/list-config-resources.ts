@@ -2,6 +2,7 @@ import { ConfigResourceType } from '../../metadata/config/resource.ts'
 import type { MetadataImage } from '../../metadata/image.ts'
 import { type Handler, handler } from '../../network/handler.ts'
 import { ErrorCode, KafkaError } from '../../protocol/errors.ts'
+import { invalidField } from '../../protocol/rejection.ts'
 import {
   ListConfigResourcesRequest,
   ListConfigResourcesResponse,
@@ -37,8 +38,14 @@ export const listConfigResources = ({
       }
       const requested =
         context.apiVersion === VERSION_OF_CLIENT_METRICS ? [CLIENT_METRICS] : resourceTypes
-      if (!requested.every((type) => ALL.some((known) => known === type))) {
-        throw new KafkaError(ErrorCode.UNSUPPORTED_VERSION)
+      const unknown = requested.find((type) => !ALL.some((known) => known === type))
+      if (unknown !== undefined) {
+        throw invalidField(
+          ErrorCode.UNSUPPORTED_VERSION,
+          'a resource type',
+          `one of ${ALL.join(', ')}`,
+          unknown,
+        )
       }
       const types = requested.length === 0 ? ALL : ALL.filter((type) => requested.includes(type))
       return {

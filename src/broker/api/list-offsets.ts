@@ -3,9 +3,11 @@ import type { Logger } from '../../env/logger.ts'
 import type { Clocks } from '../../env/time/clock.ts'
 import { WorkBudget } from '../../env/time/scheduler.ts'
 import { type Handler, handler, type RequestContext } from '../../network/handler.ts'
+import { addRejection } from '../../network/rejections.ts'
 import { asKafkaError } from '../../network/unexpected-error.ts'
 import type { Input } from '../../protocol/codec/index.ts'
-import { ErrorCode, KafkaError } from '../../protocol/errors.ts'
+import { ErrorCode } from '../../protocol/errors.ts'
+import { explained, invalidField } from '../../protocol/rejection.ts'
 import { ListOffsetsRequest, ListOffsetsResponse } from '../../protocol/schema/list-offsets.ts'
 import { AclOperation, type Authorizer, ResourceType } from '../../security/authorizer.ts'
 import {
@@ -74,7 +76,12 @@ class ListOffsets {
 
   async run(): Promise<ResponseData> {
     if (!ISOLATION_LEVELS.includes(this.request.isolationLevel)) {
-      throw new KafkaError(ErrorCode.UNKNOWN_SERVER_ERROR, 'Unknown isolation level')
+      throw invalidField(
+        ErrorCode.UNKNOWN_SERVER_ERROR,
+        'isolationLevel',
+        '0 or 1',
+        this.request.isolationLevel,
+      )
     }
     const refused: ResponseData['topics'][number][] = []
     const listed: ResponseData['topics'][number][] = []
@@ -111,14 +118,17 @@ class ListOffsets {
       const supportsEpochs = this.context.apiVersion >= VERSION_WITH_LEADER_EPOCH
       return supportsEpochs ? response : { ...response, leaderEpoch: -1 }
     } catch (error) {
-      return failed(partitionIndex, this.#codeOf(error))
+      return failed(partitionIndex, this.#codeOf(error, topic, partitionIndex))
     }
   }
 
   #find(topic: string, request: PartitionRequest): Promise<FoundOffset | undefined> {
     const { partitionIndex, timestamp, currentLeaderEpoch } = request
     if (this.#occurrences.get(topic)!.get(partitionIndex)! > 1) {
-      throw new KafkaError(ErrorCode.INVALID_REQUEST)
+      throw explained(
+        ErrorCode.INVALID_REQUEST,
+        `the request lists partition ${partitionIndex} more than once`,
+      )
     }
     const lookup = OffsetLookup.of(timestamp, this.context.apiVersion)
     const partition = this.services.replicas.partition(topic, partitionIndex)
@@ -143,9 +153,11 @@ class ListOffsets {
     return { partitionIndex, errorCode: ErrorCode.NONE, oldStyleOffsets }
   }
 
-  #codeOf(error: unknown): ErrorCode {
+  #codeOf(cause: unknown, topic: string, partition: number): ErrorCode {
     const { logger } = this.services
-    const { code } = asKafkaError(error, logger, 'Unexpected error while listing offsets')
+    const error = asKafkaError(cause, logger, 'Unexpected error while listing offsets')
+    addRejection(this.context, error, { topic, partition })
+    const { code } = error
     const isKnownToClient = this.context.apiVersion >= VERSION_WITH_OFFSET_NOT_AVAILABLE
     return code === ErrorCode.OFFSET_NOT_AVAILABLE && !isKnownToClient
       ? ErrorCode.LEADER_NOT_AVAILABLE

@@ -15,7 +15,7 @@ export interface ListTransactionsServices {
 export const listTransactions = ({ authorizer, transactions }: ListTransactionsServices): Handler =>
   handler(ListTransactionsRequest, ListTransactionsResponse, {
     handle: async (context, request) => {
-      const response = await transactions.listTransactions(request)
+      const response = await transactions.listTransactions(request, context)
       const { TRANSACTIONAL_ID } = ResourceType
       const visible = response.transactionStates.filter(({ transactionalId }) =>
         authorizer.isAllowed(

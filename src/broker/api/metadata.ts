@@ -2,7 +2,8 @@ import type { MetadataImage } from '../../metadata/image.ts'
 import { isTopicName } from '../../metadata/topic-name.ts'
 import { type Handler, handler, type RequestContext } from '../../network/handler.ts'
 import { ZERO_UUID } from '../../protocol/codec/index.ts'
-import { ErrorCode, KafkaError } from '../../protocol/errors.ts'
+import { ErrorCode } from '../../protocol/errors.ts'
+import { explained } from '../../protocol/rejection.ts'
 import { MetadataRequest, MetadataResponse } from '../../protocol/schema/metadata.ts'
 import {
   AclOperation,
@@ -24,6 +25,7 @@ import {
   TopicView,
 } from '../cluster/metadata-view.ts'
 import { isInternalTopic } from '../internal-topic.ts'
+import { addResponseReason } from '../response-reasons.ts'
 
 /** In this version, an empty topic list means all topics. */
 const VERSION_WITHOUT_NULL = 0
@@ -114,7 +116,9 @@ class MetadataQuery {
   #requireNames(): void {
     if (this.#all || this.context.apiVersion >= VERSION_WITH_TOPIC_IDS) return
     for (const { name, topicId } of this.request.topics ?? []) {
-      if (name === null || topicId !== ZERO_UUID) throw new KafkaError(ErrorCode.INVALID_REQUEST)
+      if (name !== null && topicId === ZERO_UUID) continue
+      const description = `before version ${VERSION_WITH_TOPIC_IDS}, a topic must have a name and the zero topicId`
+      throw explained(ErrorCode.INVALID_REQUEST, description)
     }
   }
 
@@ -136,7 +140,8 @@ class MetadataQuery {
     if (this.#all) return [...this.#image.topicsByName.keys()]
     const names = (this.request.topics ?? []).map(({ name }) => {
       // Apache Kafka fails on a null name with this generic error.
-      if (name === null) throw new KafkaError(ErrorCode.UNKNOWN_SERVER_ERROR)
+      if (name === null)
+        throw explained(ErrorCode.UNKNOWN_SERVER_ERROR, 'a topic has neither a name nor an id')
       return name
     })
     return [...new Set(names)]
@@ -224,6 +229,9 @@ class MetadataQuery {
   }
 
   #buildResponse(topics: TopicMetadata[]) {
+    for (const topic of topics) {
+      if (topic.errorCode !== ErrorCode.NONE) addResponseReason(this.context, this.#image, topic)
+    }
     return {
       brokers: aliveNodes(this.#image, this.context.listener),
       clusterId: this.#image.clusterId,

@@ -1,6 +1,7 @@
 import type { Disk } from '../../env/disk/disk.ts'
 import { WorkBudget } from '../../env/time/scheduler.ts'
 import { type Handler, handler, type RequestContext } from '../../network/handler.ts'
+import { addRejection } from '../../network/rejections.ts'
 import type { Input } from '../../protocol/codec/index.ts'
 import { ErrorCode, KafkaError } from '../../protocol/errors.ts'
 import {
@@ -51,7 +52,7 @@ async function endOffsetsOf(
   for (const { topic, partitions } of topics) {
     if (mayDescribe(services.authorizer, context, topic)) {
       const ends = await budget.map(partitions, (each) =>
-        endOffsetOf(services.replicas, topic, each),
+        endOffsetOf(services.replicas, context, topic, each),
       )
       results.push({ topic, partitions: ends })
     } else {
@@ -80,6 +81,7 @@ function mayDescribe(authorizer: Authorizer, context: RequestContext, topic: str
 
 function endOffsetOf(
   replicas: ReplicaManager,
+  context: RequestContext,
   topic: string,
   request: PartitionRequest,
 ): PartitionResponse {
@@ -89,6 +91,7 @@ function endOffsetOf(
     return { partition, errorCode: ErrorCode.NONE, ...log.endOffsetForEpoch(leaderEpoch) }
   } catch (error) {
     if (!(error instanceof KafkaError)) throw error
+    addRejection(context, error, { topic, partition })
     return { partition, errorCode: error.code, leaderEpoch: -1, endOffset: -1 }
   }
 }

@@ -4,7 +4,6 @@ import type { Clocks } from '../../env/time/clock.ts'
 import { WorkBudget, yieldToEventLoop } from '../../env/time/scheduler.ts'
 import type { MetadataImage } from '../../metadata/image.ts'
 import {
-  addRejection,
   CLOSE_CONNECTION,
   type Handler,
   type HandlerResponse,
@@ -13,6 +12,7 @@ import {
   type Peer,
   type RequestContext,
 } from '../../network/handler.ts'
+import { addRejection, addRepeatedPartitions } from '../../network/rejections.ts'
 import { asKafkaError } from '../../network/unexpected-error.ts'
 import type { Input } from '../../protocol/codec/index.ts'
 import { ErrorCode, errorName, KafkaError } from '../../protocol/errors.ts'
@@ -28,7 +28,12 @@ import {
   producerId,
 } from '../../protocol/records/index.ts'
 import { TooLargeError } from '../../protocol/records/record-error.ts'
-import { RejectionError } from '../../protocol/rejection.ts'
+import {
+  explained,
+  invalidField,
+  RejectionError,
+  unknownTopicId,
+} from '../../protocol/rejection.ts'
 import { ProduceRequest, ProduceResponse } from '../../protocol/schema/produce.ts'
 import { AclOperation, type Authorizer, ResourceType } from '../../security/authorizer.ts'
 import { MemoryFullError } from '../../storage/directories/memory-quota.ts'
@@ -180,6 +185,9 @@ interface Entry {
   readonly response: ProducePartitionResponse
 }
 
+const topicOf = ({ topic }: Entry): string => topic
+const indexOf = ({ index }: Entry): number => index
+
 class Produce {
   readonly #leaders: CurrentLeaders
   readonly #pending: PendingProduce
@@ -203,6 +211,7 @@ class Produce {
     for (const topic of this.request.topicData) {
       this.#addTopic(topic, this.#pending.responses[at++]!.partitionResponses)
     }
+    addRepeatedPartitions(this.context, this.#entries, topicOf, indexOf)
     if (this.request.transactionalId === null) this.#prepareAll(NOT_VERIFIED)
   }
 
@@ -239,10 +248,13 @@ class Produce {
     for (const { index, records } of partitionData) {
       const response = partitionResponses[at++]!
       try {
+        if (name === undefined) {
+          throw new RejectionError(ErrorCode.UNKNOWN_TOPIC_ID, unknownTopicId(topicId))
+        }
         const size = this.#check(name, index, records)
-        this.#entries.push({ topic: name!, index, records: records!, size, response })
+        this.#entries.push({ topic: name, index, records: records!, size, response })
       } catch (error) {
-        this.#fail(response, error, name, undefined)
+        this.#fail(response, error, name ?? topicId, undefined)
       }
     }
   }
@@ -325,13 +337,17 @@ class Produce {
    *
    * @returns the batch size in bytes, or 0 for a legacy message set
    */
-  #check(name: string | undefined, index: number, records: Buffer | null): number {
+  #check(name: string, index: number, records: Buffer | null): number {
     const { replicas, authorizer } = this.services
-    if (name === undefined) throw new KafkaError(ErrorCode.UNKNOWN_TOPIC_ID)
     if (!authorizer.isAllowed(this.context, AclOperation.WRITE, ResourceType.TOPIC, name)) {
       throw new KafkaError(ErrorCode.TOPIC_AUTHORIZATION_FAILED)
     }
-    if (!replicas.exists(name, index)) throw new KafkaError(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION)
+    if (!replicas.exists(name, index)) {
+      throw new RejectionError(
+        ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
+        replicas.whyMissing(name, index),
+      )
+    }
     if (this.#isLegacy(records)) return 0
     return validateRequest(this.context.apiVersion, records)
   }
@@ -367,9 +383,11 @@ class Produce {
     const { error, guard } = (partition && verified.get(partition)) ?? {}
     if (error !== undefined) throw error
     const { acks } = this.request
-    if (acks < -1 || acks > 1) throw new KafkaError(ErrorCode.INVALID_REQUIRED_ACKS)
+    if (acks < -1 || acks > 1) {
+      throw invalidField(ErrorCode.INVALID_REQUIRED_ACKS, 'acks', '-1, 0 or 1', acks)
+    }
     if (isInternalTopic(topic) && this.context.clientId !== ADMIN_CLIENT_ID) {
-      throw new KafkaError(ErrorCode.INVALID_TOPIC_EXCEPTION)
+      throw explained(ErrorCode.INVALID_TOPIC_EXCEPTION, `${topic} is an internal topic`)
     }
     return { opened: partition ?? this.services.replicas.partition(topic, index), guard }
   }
@@ -436,14 +454,14 @@ class Produce {
   #fail(
     response: ProducePartitionResponse,
     cause: unknown,
-    topic: string | undefined,
+    topic: string,
     partition: Partition | undefined,
   ): undefined {
     const error = asKafkaError(cause, this.services.logger, UNEXPECTED)
-    addRejection(this.context, error, topic, response.index)
+    addRejection(this.context, error, { topic, partition: response.index })
     const hasLeaderHints = this.context.apiVersion >= VERSION_WITH_LEADERS
     const { NOT_LEADER_OR_FOLLOWER } = ErrorCode
-    if (hasLeaderHints && error.code === NOT_LEADER_OR_FOLLOWER && topic !== undefined) {
+    if (hasLeaderHints && error.code === NOT_LEADER_OR_FOLLOWER) {
       response.currentLeader = this.#leaders.of(topic, response.index)
     }
     this.#pending.fail(response, error, partition?.log.logStartOffset ?? -1)

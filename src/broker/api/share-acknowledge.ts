@@ -1,6 +1,7 @@
 import { type Handler, handler, type RequestContext } from '../../network/handler.ts'
 import type { Input } from '../../protocol/codec/index.ts'
-import { ErrorCode, KafkaError } from '../../protocol/errors.ts'
+import { ErrorCode } from '../../protocol/errors.ts'
+import { invalidField } from '../../protocol/rejection.ts'
 import {
   ShareAcknowledgeRequest,
   ShareAcknowledgeResponse,
@@ -20,7 +21,15 @@ export const shareAcknowledge = (access: ShareAccess): Handler =>
       const { shareSessions, shares } = access
       const { groupId, memberId } = member
       const epoch = request.shareSessionEpoch
-      if (epoch === INITIAL_EPOCH) throw new KafkaError(ErrorCode.INVALID_SHARE_SESSION_EPOCH)
+      if (epoch === INITIAL_EPOCH) {
+        const expected = 'the next epoch of a session that a ShareFetch has opened'
+        throw invalidField(
+          ErrorCode.INVALID_SHARE_SESSION_EPOCH,
+          'shareSessionEpoch',
+          expected,
+          epoch,
+        )
+      }
       const session =
         epoch === FINAL_EPOCH
           ? shareSessions.require(groupId, memberId)

@@ -6,9 +6,11 @@ import {
   PooledResponse,
   type RequestContext,
 } from '../../network/handler.ts'
+import { addRejection } from '../../network/rejections.ts'
 import { SIZE_BYTES } from '../../protocol/big-endian.ts'
 import { encode, type Input } from '../../protocol/codec/index.ts'
 import { ErrorCode, KafkaError } from '../../protocol/errors.ts'
+import { explained, invalidField } from '../../protocol/rejection.ts'
 import { ShareFetchRequest, ShareFetchResponse } from '../../protocol/schema/share-fetch.ts'
 import type { DynamicBrokerConfig } from '../config/dynamic-broker-config.ts'
 import { CurrentLeaders, NO_LEADER_HINT } from '../current-leader.ts'
@@ -36,6 +38,7 @@ import type { SessionPartitionId, ShareSession } from '../share/share-sessions.t
 const BATCH_OPTIMIZED = 0
 const RECORD_LIMIT = 1
 const NO_RECORDS = Buffer.alloc(0)
+const FETCH_LIMITS = ['maxWaitMs', 'minBytes', 'maxBytes', 'maxRecords'] as const
 
 type FetchResponseData = Input<typeof ShareFetchResponse>
 type PartitionResponse = FetchResponseData['responses'][number]['partitions'][number]
@@ -110,7 +113,7 @@ class ShareFetchCall {
   #requireKnownMode(): void {
     const { shareAcquireMode: mode } = this.request
     if (mode === BATCH_OPTIMIZED || mode === RECORD_LIMIT) return
-    throw new KafkaError(ErrorCode.INVALID_REQUEST, `Unknown share acquire mode ${mode}`)
+    throw invalidField(ErrorCode.INVALID_REQUEST, 'shareAcquireMode', '0 or 1', mode)
   }
 
   /**
@@ -120,10 +123,10 @@ class ShareFetchCall {
    */
   #requireNothingToFetch(): void {
     if (!this.#isRenewal) return
-    const { maxBytes, minBytes, maxRecords, maxWaitMs } = this.request
-    if (maxBytes === 0 && minBytes === 0 && maxRecords === 0 && maxWaitMs === 0) return
-    const message = 'MaxBytes, MinBytes, MaxRecords and MaxWaitMs must be 0 when IsRenewAck is set'
-    throw new KafkaError(ErrorCode.INVALID_REQUEST, message)
+    const field = FETCH_LIMITS.find((each) => this.request[each] !== 0)
+    if (field === undefined) return
+    const expected = `0 with isRenewAck, like all of ${FETCH_LIMITS.join(', ')}`
+    throw invalidField(ErrorCode.INVALID_REQUEST, field, expected, this.request[field])
   }
 
   async #session(): Promise<ShareSession> {
@@ -142,7 +145,12 @@ class ShareFetchCall {
       session.update(requested, forgotten)
       return session
     }
-    if (this.#hasAcknowledgements) throw new KafkaError(ErrorCode.INVALID_REQUEST)
+    if (this.#hasAcknowledgements) {
+      throw explained(
+        ErrorCode.INVALID_REQUEST,
+        'a request with the session epoch 0 must not have acknowledgements',
+      )
+    }
     try {
       const session = shareSessions.create(groupId, memberId, requested)
       this.#endWithConnection(session)
@@ -171,6 +179,8 @@ class ShareFetchCall {
         partitions.push(this.#requireFetchable(id))
       } catch (error) {
         if (!(error instanceof KafkaError)) throw error
+        const topic = services.metadata.topicsById.get(id.topicId)?.name ?? id.topicId
+        addRejection(context, error, { topic, partition: id.partition })
         const empty = { records: NO_RECORDS, acquiredRecords: [] }
         refused.push({ id: { ...id, topic: '' }, errorCode: error.code, ...empty })
       }

@@ -1,7 +1,8 @@
-import { syncError } from '../../coordinator/group/classic/responses.ts'
+import { explainInterruption, syncError } from '../../coordinator/group/classic/responses.ts'
 import type { GroupCoordinator } from '../../coordinator/group/group-coordinator.ts'
 import { type Handler, handler } from '../../network/handler.ts'
-import { ErrorCode, KafkaError } from '../../protocol/errors.ts'
+import { ErrorCode } from '../../protocol/errors.ts'
+import { invalidField } from '../../protocol/rejection.ts'
 import { SyncGroupRequest, SyncGroupResponse } from '../../protocol/schema/sync-group.ts'
 import { AclOperation, type Authorizer } from '../../security/authorizer.ts'
 import { requireGroup } from '../groups/group-access.ts'
@@ -18,14 +19,22 @@ export const syncGroup = ({
   readonly authorizer: Authorizer
 }): Handler =>
   handler(SyncGroupRequest, SyncGroupResponse, {
-    handle: (context, request) => {
+    handle: async (context, request) => {
       const { groupId, protocolType, protocolName } = request
       const hasProtocol = protocolType !== null && protocolName !== null
       if (context.apiVersion >= VERSION_WITH_PROTOCOL && !hasProtocol) {
-        throw new KafkaError(ErrorCode.INCONSISTENT_GROUP_PROTOCOL)
+        const field = protocolType === null ? 'protocolType' : 'protocolName'
+        throw invalidField(
+          ErrorCode.INCONSISTENT_GROUP_PROTOCOL,
+          field,
+          'that of the JoinGroup response',
+          null,
+        )
       }
       requireGroup(authorizer, context, AclOperation.READ, groupId)
-      return groups.syncGroup(context, request)
+      const response = await groups.syncGroup(context, request)
+      explainInterruption(context, response.errorCode)
+      return response
     },
     refuse: (_, { code }) => syncError(code),
   })

@@ -30,7 +30,7 @@ export const writeTxnMarkers = (services: WriteTxnMarkersServices): Handler =>
     handle: async (context, request) => {
       requireAllowed(services.authorizer, context)
       requireProducers(request)
-      const { markers } = await services.transactionMarkers.writeMarkers(request)
+      const { markers } = await services.transactionMarkers.writeMarkers(request, context)
       return { markers: withoutEmpty(markers) }
     },
     refuse: ({ markers }, { code }) => ({

@@ -1,6 +1,7 @@
 import type { MetadataImage } from '../../metadata/image.ts'
 import { ZERO_UUID } from '../../protocol/codec/index.ts'
 import { ErrorCode } from '../../protocol/errors.ts'
+import { fieldReason, otherReason, type RejectionReason } from '../../protocol/rejection.ts'
 import type { FetchRequest } from '../../protocol/schema/fetch.ts'
 import type { FetchedPartition, FetchPartition } from './fetch-partition.ts'
 import {
@@ -21,6 +22,7 @@ const VERSION_WITH_TOPIC_IDS = 13
 /** The content of a fetch response, without leader hints. */
 export interface FetchOutcome {
   readonly errorCode: ErrorCode
+  readonly reason?: RejectionReason
   readonly sessionId: number
   readonly partitions: readonly FetchedPartition[]
 }
@@ -154,17 +156,19 @@ class IncrementalFetch implements FetchContext {
       this.session.idle.onActivated = undefined
       return { errorCode: ErrorCode.NONE, sessionId, partitions: select() }
     }
-    // Another request in this session arrived while this one was waiting.
-    return { errorCode: ErrorCode.INVALID_FETCH_SESSION_EPOCH, sessionId, partitions: [] }
+    const reason = otherReason('a later request of the session arrived while this one waited')
+    return { errorCode: ErrorCode.INVALID_FETCH_SESSION_EPOCH, reason, sessionId, partitions: [] }
   }
 }
 
 class FailedFetch implements FetchContext {
   readonly partitions = []
   private readonly errorCode: ErrorCode
+  private readonly reason: RejectionReason
 
-  constructor(errorCode: ErrorCode) {
+  constructor(errorCode: ErrorCode, reason: RejectionReason) {
     this.errorCode = errorCode
+    this.reason = reason
   }
 
   preview(): readonly FetchedPartition[] {
@@ -176,7 +180,12 @@ class FailedFetch implements FetchContext {
   }
 
   finish(): FetchOutcome {
-    return { errorCode: this.errorCode, sessionId: NO_SESSION_ID, partitions: [] }
+    return {
+      errorCode: this.errorCode,
+      reason: this.reason,
+      sessionId: NO_SESSION_ID,
+      partitions: [],
+    }
   }
 }
 
@@ -203,10 +212,24 @@ export function fetchContext(
       : new FullFetch(cache, requested.values(), usesTopicIds, isFollower)
   }
   const session = cache.get(sessionId)
-  if (session === undefined) return new FailedFetch(ErrorCode.FETCH_SESSION_ID_NOT_FOUND)
-  if (session.epoch !== sessionEpoch) return new FailedFetch(ErrorCode.INVALID_FETCH_SESSION_EPOCH)
+  if (session === undefined) {
+    const reason = { kind: 'unknown-fetch-session', sessionId } as const
+    return new FailedFetch(ErrorCode.FETCH_SESSION_ID_NOT_FOUND, reason)
+  }
+  if (session.epoch !== sessionEpoch) {
+    const reason = {
+      kind: 'session-epoch',
+      expected: session.epoch,
+      received: sessionEpoch,
+    } as const
+    return new FailedFetch(ErrorCode.INVALID_FETCH_SESSION_EPOCH, reason)
+  }
   if (session.usesTopicIds !== usesTopicIds) {
-    return new FailedFetch(ErrorCode.FETCH_SESSION_TOPIC_ID_ERROR)
+    const expected = `${usesTopicIds ? 'below' : 'at least'} ${VERSION_WITH_TOPIC_IDS}, as at the start of the session`
+    return new FailedFetch(
+      ErrorCode.FETCH_SESSION_TOPIC_ID_ERROR,
+      fieldReason('the version', expected, version),
+    )
   }
   const requested = requestedPartitions(request, metadata, usesTopicIds)
   session.idle.begin(conditions())
@@ -221,7 +244,10 @@ function continueSession(
   metadata: MetadataImage,
 ): FetchContext {
   const fits = cache.use(session, () => session.update(requested, forgotten))
-  if (!fits) return new FailedFetch(ErrorCode.FETCH_SESSION_ID_NOT_FOUND)
+  if (!fits) {
+    const reason = otherReason('the session has too many partitions for the session cache')
+    return new FailedFetch(ErrorCode.FETCH_SESSION_ID_NOT_FOUND, reason)
+  }
   if (session.size === 0) {
     cache.remove(session.id)
     return new SessionlessFetch(requested.values())

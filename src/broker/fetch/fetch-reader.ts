@@ -2,9 +2,11 @@ import type { Disk } from '../../env/disk/disk.ts'
 import type { Logger } from '../../env/logger.ts'
 import { yieldToEventLoop } from '../../env/time/scheduler.ts'
 import type { FetchControl } from '../../network/handler.ts'
+import { addRejection, type Rejections } from '../../network/rejections.ts'
 import { asKafkaError } from '../../network/unexpected-error.ts'
 import { ZERO_UUID } from '../../protocol/codec/index.ts'
-import { ErrorCode, KafkaError } from '../../protocol/errors.ts'
+import { ErrorCode } from '../../protocol/errors.ts'
+import { explained, invalidField, RejectionError } from '../../protocol/rejection.ts'
 import type { CommittedSlice, Log, LogSlice, RegionSlice } from '../../storage/log/log.ts'
 import { isPromise } from '../../util/is-promise.ts'
 import {
@@ -56,6 +58,8 @@ export interface FetchLimits {
   readonly acceptsRegions?: boolean
   /** Selects partitions that return no records, for fault injection. */
   readonly control?: Pick<FetchControl, 'withholds'> | undefined
+  /** Receives the errors. */
+  readonly context?: Rejections
 }
 
 /** The data read for one fetch. It holds pooled buffers and regions until {@link release}. */
@@ -195,14 +199,15 @@ export class FetchReader {
     this.#bytesLeft = Math.max(0, this.#bytesLeft - response.records.length)
   }
 
-  #fail(request: FetchPartition, error: unknown): void {
+  #fail(request: FetchPartition, cause: unknown): void {
     this.#bytesLeft = Math.max(0, this.#bytesLeft)
-    const { code } = asKafkaError(
-      error,
+    const error = asKafkaError(
+      cause,
       this.services.logger,
       'Unexpected error while processing a fetch',
     )
-    this.#data.fail(request, failedPartition(request.partition, code))
+    if (this.limits.context) addRejection(this.limits.context, error, request)
+    this.#data.fail(request, failedPartition(request.partition, error.code))
   }
 
   /** Starts reading a partition. Returns undefined if that failed. */
@@ -218,7 +223,10 @@ export class FetchReader {
   #openPartition(request: FetchPartition): PartitionRead {
     const partition = this.services.replicas.partition(request.topic!, request.partition)
     if (request.topicId !== ZERO_UUID && request.topicId !== partition.topicId) {
-      throw new KafkaError(ErrorCode.INCONSISTENT_TOPIC_ID)
+      throw explained(
+        ErrorCode.INCONSISTENT_TOPIC_ID,
+        `the topic has the id ${partition.topicId}, but the request has ${request.topicId}`,
+      )
     }
     const { follower, isolation, nearest, onlyLeader } = this.limits
     const epoch = Math.max(request.currentLeaderEpoch, NO_LEADER_EPOCH)
@@ -262,7 +270,8 @@ export class FetchReader {
     const maxBytes = Math.min(request.maxBytes, this.#bytesLeft)
     const { fetchOffset } = request
     if (maxBytes < 0 && fetchOffset >= log.logStartOffset && fetchOffset < endOffset) {
-      throw new KafkaError(ErrorCode.UNKNOWN_SERVER_ERROR, 'The maximum fetch size is negative')
+      const field = request.maxBytes < 0 ? 'partitionMaxBytes' : 'maxBytes'
+      throw invalidField(ErrorCode.UNKNOWN_SERVER_ERROR, field, '0 or more', maxBytes)
     }
     const slice = this.#readLog(log, fetchOffset, maxBytes, endOffset)
     const recordPosition = (read: Slice | CommittedSlice): Slice => {
@@ -299,8 +308,22 @@ function divergingEpoch(
 ): { epoch: number; endOffset: number } | undefined {
   if (lastFetchedEpoch < 0) return undefined
   const { leaderEpoch, endOffset } = log.endOffsetForEpoch(lastFetchedEpoch)
-  if (leaderEpoch < 0 || endOffset < 0 || fetchOffset < log.logStartOffset) {
-    throw new KafkaError(ErrorCode.OFFSET_OUT_OF_RANGE)
+  if (leaderEpoch < 0 || endOffset < 0) {
+    const expected = '-1 or a leader epoch of the log'
+    throw invalidField(
+      ErrorCode.OFFSET_OUT_OF_RANGE,
+      'lastFetchedEpoch',
+      expected,
+      lastFetchedEpoch,
+    )
+  }
+  if (fetchOffset < log.logStartOffset) {
+    throw new RejectionError(ErrorCode.OFFSET_OUT_OF_RANGE, {
+      kind: 'offset-out-of-range',
+      offset: fetchOffset,
+      startOffset: log.logStartOffset,
+      endOffset: log.logEndOffset,
+    })
   }
   if (leaderEpoch >= lastFetchedEpoch && endOffset >= fetchOffset) return undefined
   return { epoch: leaderEpoch, endOffset }

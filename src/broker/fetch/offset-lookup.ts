@@ -1,4 +1,5 @@
 import { ErrorCode, KafkaError } from '../../protocol/errors.ts'
+import { invalidField } from '../../protocol/rejection.ts'
 import type { Log, TimestampAndOffset } from '../../storage/log/log.ts'
 import type { Partition } from '../partition.ts'
 
@@ -32,7 +33,10 @@ export const OffsetLookup = {
       const special = SPECIAL[name]
       if (special.timestamp === timestamp && apiVersion >= special.since) return name
     }
-    throw new KafkaError(ErrorCode.UNSUPPORTED_VERSION)
+    const supported = Object.values(SPECIAL).filter(({ since }) => apiVersion >= since)
+    const lowest = Math.min(...supported.map((each) => Number(each.timestamp)))
+    const expected = `${lowest} or more in version ${apiVersion}`
+    throw invalidField(ErrorCode.UNSUPPORTED_VERSION, 'timestamp', expected, timestamp)
   },
 }
 

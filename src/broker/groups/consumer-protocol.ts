@@ -1,6 +1,7 @@
 import { GROUP_VERSION } from '../../metadata/features.ts'
 import type { MetadataImage } from '../../metadata/image.ts'
-import { ErrorCode, KafkaError } from '../../protocol/errors.ts'
+import { ErrorCode } from '../../protocol/errors.ts'
+import { explained } from '../../protocol/rejection.ts'
 import type { DynamicBrokerConfig } from '../config/dynamic-broker-config.ts'
 
 /**
@@ -20,5 +21,9 @@ export function requireConsumerProtocol({
   // Kafka 3 has the protocol, but not the feature.
   const hasFeature = config.current.oldRelease || (metadata.features.get(GROUP_VERSION) ?? 0) > 0
   if (protocols.includes('consumer') && hasFeature) return
-  throw new KafkaError(ErrorCode.UNSUPPORTED_VERSION)
+  const cause = hasFeature ? 'group.coordinator.rebalance.protocols omits it' : 'group.version is 0'
+  throw explained(
+    ErrorCode.UNSUPPORTED_VERSION,
+    `the consumer protocol is disabled, because ${cause}`,
+  )
 }

@@ -1,5 +1,7 @@
 import type { MetadataImage } from '../../metadata/image.ts'
+import { addReason } from '../../network/rejections.ts'
 import { ErrorCode } from '../../protocol/errors.ts'
+import { missingPartition, unknownTopicId } from '../../protocol/rejection.ts'
 import {
   type AclOperation,
   type Authorizer,
@@ -37,7 +39,12 @@ export class GroupTopics {
   find(requested: RequestedTopic, operation: AclOperation): FoundTopic | ErrorCode {
     const { topicsById, topicsByName } = this.metadata
     const known = this.byId ? topicsById.get(requested.topicId) : topicsByName.get(requested.name)
-    if (this.byId && known === undefined) return ErrorCode.UNKNOWN_TOPIC_ID
+    if (this.byId && known === undefined) {
+      const { topicId } = requested
+      return addReason(this.subject, ErrorCode.UNKNOWN_TOPIC_ID, unknownTopicId(topicId), {
+        topic: topicId,
+      })
+    }
     const name = known?.name ?? requested.name
     if (!this.authorizer.isAllowed(this.subject, operation, ResourceType.TOPIC, name)) {
       return ErrorCode.TOPIC_AUTHORIZATION_FAILED
@@ -59,12 +66,23 @@ export class GroupTopics {
   ): (FoundTopic & { readonly partitions: P[] }) | undefined {
     const found = this.find(requested, operation)
     if (typeof found === 'number') {
+      if (found === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) {
+        const topic = requested.name
+        addReason(this.subject, found, { kind: 'unknown-topic', topic }, { topic })
+      }
       results.fail(requested, partitions, found)
       return undefined
     }
-    const known = this.metadata.topicsByName.get(found.name)?.partitions
-    const exists = ({ partitionIndex }: P) => known?.has(partitionIndex) ?? false
+    const known = this.metadata.topicsByName.get(found.name)
+    const exists = ({ partitionIndex }: P) => known?.partitions.has(partitionIndex) ?? false
     const missing = partitions.filter((each) => !exists(each))
+    for (const { partitionIndex: partition } of missing) {
+      const reason = missingPartition(found.name, partition, known)
+      addReason(this.subject, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, reason, {
+        topic: found.name,
+        partition,
+      })
+    }
     results.fail(requested, missing, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION)
     const present = partitions.filter(exists)
     return present.length === 0 ? undefined : { ...found, partitions: present }

@@ -1,6 +1,7 @@
 import { STREAMS_VERSION } from '../../metadata/features.ts'
 import type { MetadataImage } from '../../metadata/image.ts'
-import { ErrorCode, KafkaError } from '../../protocol/errors.ts'
+import { ErrorCode } from '../../protocol/errors.ts'
+import { explained } from '../../protocol/rejection.ts'
 import type { DynamicBrokerConfig } from '../config/dynamic-broker-config.ts'
 
 /**
@@ -14,7 +15,13 @@ export function requireStreamsProtocol(
 ): void {
   const protocols = config.current.get('group.coordinator.rebalance.protocols')
   if (protocols.includes('streams') && (features.get(STREAMS_VERSION) ?? 0) > 0) return
-  throw new KafkaError(ErrorCode.UNSUPPORTED_VERSION)
+  const cause = protocols.includes('streams')
+    ? 'streams.version is 0'
+    : 'group.coordinator.rebalance.protocols omits it'
+  throw explained(
+    ErrorCode.UNSUPPORTED_VERSION,
+    `the streams protocol is disabled, because ${cause}`,
+  )
 }
 
 interface NamedTopic {

@@ -1,6 +1,7 @@
 import type { Clock } from '../../env/time/clock.ts'
 import type { PartitionImage } from '../../metadata/topic.ts'
 import { ErrorCode, KafkaError } from '../../protocol/errors.ts'
+import { explained } from '../../protocol/rejection.ts'
 import type { Log } from '../../storage/log/log.ts'
 import type { ChangeWatchers } from '../change-watchers.ts'
 import type { TopicSettings } from '../config/topic-settings.ts'
@@ -157,9 +158,14 @@ export class Leadership implements IsrOwner {
   ): () => void {
     const { UNKNOWN_LEADER_EPOCH, NOT_LEADER_OR_FOLLOWER } = ErrorCode
     if (!this.#replicas.isFollower(id)) {
-      throw new KafkaError(currentLeaderEpoch >= 0 ? UNKNOWN_LEADER_EPOCH : NOT_LEADER_OR_FOLLOWER)
+      throw explained(
+        currentLeaderEpoch >= 0 ? UNKNOWN_LEADER_EPOCH : NOT_LEADER_OR_FOLLOWER,
+        `it fetched as replica ${id}, which is not a follower; a consumer's replica id is -1`,
+      )
     }
-    if (this.#replicas.isOutdated(id, brokerEpoch)) throw new KafkaError(NOT_LEADER_OR_FOLLOWER)
+    if (this.#replicas.isOutdated(id, brokerEpoch)) {
+      throw explained(NOT_LEADER_OR_FOLLOWER, `broker ${id} has a later epoch than ${brokerEpoch}`)
+    }
     const leaderEndOffset = this.#replica.log.logEndOffset
     const nowMs = this.#options.clock.monotonicMs()
     return () => {

@@ -69,7 +69,7 @@ export class RecordAcquirer {
     this.remaining -= piece.length
     for (const { firstOffset: start } of this.request.batches) {
       if (start > lastOffset) break
-      if (start - piece.firstOffset < this.request.batchSize) continue
+      if (start - piece.firstOffset < Math.max(1, this.request.batchSize)) continue
       const rest = this.runs.cut(piece, { firstOffset: start, lastOffset })
       this.#acquireWhole(piece)
       piece = rest

@@ -1,5 +1,6 @@
 import type { ShareStateBatch } from '../../coordinator/share/persister.ts'
 import { ErrorCode, KafkaError } from '../../protocol/errors.ts'
+import { fieldReason, RejectionError } from '../../protocol/rejection.ts'
 import { type AcquiredRecords, type Acquisition, RecordAcquirer } from './acquisition.ts'
 import { type OffsetRange, RecordState, Run, RunList } from './run-list.ts'
 
@@ -256,13 +257,20 @@ export class InFlightRecords implements ShareProgress {
     const notFound = 'Batch record not found.'
     if (this.#runs.first === undefined && !this.#hasDeletedRuns) {
       const message = `${notFound} The request batch offsets are not found in the cache.`
-      throw new KafkaError(ErrorCode.INVALID_RECORD_STATE, message)
+      const reason = {
+        kind: 'not-acquired',
+        offset: batch.lastOffset,
+        state: NEVER_DELIVERED,
+      } as const
+      throw new RejectionError(ErrorCode.INVALID_RECORD_STATE, reason, message)
     }
     const last = this.#runs.overlapping(batch).at(-1)
     if (last !== undefined && last.lastOffset >= batch.lastOffset) return
     const which = last === undefined ? 'first' : 'last'
     const message = `${notFound} The ${which} offset in request is past acquired records.`
-    throw new KafkaError(ErrorCode.INVALID_REQUEST, message)
+    const expected = `at most ${this.#endOffset - 1}, the last offset that the group has acquired`
+    const reason = fieldReason('lastOffset', expected, batch.lastOffset)
+    throw new RejectionError(ErrorCode.INVALID_REQUEST, reason, message)
   }
 
   /**
@@ -274,7 +282,10 @@ export class InFlightRecords implements ShareProgress {
     const runs = this.#runs.overlapping(range)
     for (const run of runs) {
       const message = ownershipError(run, memberId)
-      if (message !== undefined) throw new KafkaError(ErrorCode.INVALID_RECORD_STATE, message)
+      if (message === undefined) continue
+      const offset = Math.max(run.firstOffset, range.firstOffset)
+      const reason = { kind: 'not-acquired', offset, state: describeState(run) } as const
+      throw new RejectionError(ErrorCode.INVALID_RECORD_STATE, reason, message)
     }
     return runs.map((run) => this.#runs.cut(run, range))
   }
@@ -292,6 +303,17 @@ function ownershipError(run: Run, memberId: string): string | undefined {
   return run.state === RecordState.ACQUIRED
     ? 'Member is not the owner of offset'
     : 'The offset cannot be acknowledged. The offset is not acquired.'
+}
+
+const NEVER_DELIVERED = 'has not been delivered'
+
+/** Describes a run that a member cannot acknowledge. */
+function describeState({ state, isChanging, deliveryCount }: Run): string {
+  if (isChanging) return 'has just been acknowledged, by this request or by one in flight'
+  if (state === RecordState.ACQUIRED) return 'another member has acquired'
+  if (state === RecordState.ACKNOWLEDGED) return 'has already been accepted'
+  if (state !== RecordState.AVAILABLE) return 'has been archived'
+  return deliveryCount === 0 ? NEVER_DELIVERED : 'has been released, or whose lock has expired'
 }
 
 /** Groups adjacent offsets with the same acknowledge type. */

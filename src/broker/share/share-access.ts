@@ -1,13 +1,12 @@
-import { SHARE_VERSION } from '../../metadata/features.ts'
 import type { MetadataImage } from '../../metadata/image.ts'
 import type { RequestContext } from '../../network/handler.ts'
 import { ErrorCode, KafkaError } from '../../protocol/errors.ts'
+import { missingPartition, RejectionError, unknownTopicId } from '../../protocol/rejection.ts'
 import { AclOperation, type Authorizer, ResourceType } from '../../security/authorizer.ts'
 import { requireGroup } from '../groups/group-access.ts'
 import type { SharePartitions, TopicIdPartition } from './share-partitions.ts'
+import { requireShareMemberId, requireShareProtocol } from './share-protocol.ts'
 import type { SessionPartitionId, ShareSession, ShareSessions } from './share-sessions.ts'
-
-const MAX_MEMBER_ID_LENGTH = 36
 
 /** The dependencies of ShareFetch and ShareAcknowledge. */
 export interface ShareAccess {
@@ -28,15 +27,10 @@ export function requireShareMember(
   context: RequestContext,
   { groupId, memberId }: { readonly groupId: string | null; readonly memberId: string | null },
 ): ShareMember {
-  if ((metadata.features.get(SHARE_VERSION) ?? 0) < 1) {
-    throw new KafkaError(ErrorCode.UNSUPPORTED_VERSION)
-  }
+  requireShareProtocol(metadata)
   if (groupId === null) throw new KafkaError(ErrorCode.INVALID_REQUEST, 'Group id must not be null')
   requireGroup(authorizer, context, AclOperation.READ, groupId)
-  if (memberId === null || memberId === '' || memberId.length > MAX_MEMBER_ID_LENGTH) {
-    const message = `Member id must have 1 to ${MAX_MEMBER_ID_LENGTH} characters`
-    throw new KafkaError(ErrorCode.INVALID_REQUEST, message)
-  }
+  requireShareMemberId(memberId)
   return { groupId, memberId }
 }
 
@@ -47,11 +41,15 @@ export function requireReadable(
   { topicId, partition }: SessionPartitionId,
 ): TopicIdPartition {
   const topic = metadata.topicsById.get(topicId)
-  if (topic === undefined) throw new KafkaError(ErrorCode.UNKNOWN_TOPIC_ID)
+  if (topic === undefined)
+    throw new RejectionError(ErrorCode.UNKNOWN_TOPIC_ID, unknownTopicId(topicId))
   if (!authorizer.isAllowed(context, AclOperation.READ, ResourceType.TOPIC, topic.name)) {
     throw new KafkaError(ErrorCode.TOPIC_AUTHORIZATION_FAILED)
   }
-  if (!topic.partitions.has(partition)) throw new KafkaError(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION)
+  if (!topic.partitions.has(partition)) {
+    const reason = missingPartition(topic.name, partition, topic)
+    throw new RejectionError(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, reason)
+  }
   return { topic: topic.name, topicId, partition }
 }
 

@@ -1,5 +1,6 @@
 import type { Clock } from '../../env/time/clock.ts'
 import type { RequestContext } from '../../network/handler.ts'
+import { addRejection } from '../../network/rejections.ts'
 import { ErrorCode, KafkaError } from '../../protocol/errors.ts'
 import type { FetchMemory } from '../fetch/fetch-memory.ts'
 import type { FetchPartition } from '../fetch/fetch-partition.ts'
@@ -66,12 +67,12 @@ export class ShareFetch implements DelayedOperation<Partition> {
   #isExpired = false
   private readonly services: ShareFetchServices
   private readonly params: ShareFetchParams
-  private readonly context: Pick<RequestContext, 'peer' | 'fetchControl'>
+  private readonly context: Pick<RequestContext, 'peer' | 'fetchControl' | 'rejections'>
 
   constructor(
     services: ShareFetchServices,
     params: ShareFetchParams,
-    context: Pick<RequestContext, 'peer' | 'fetchControl'>,
+    context: Pick<RequestContext, 'peer' | 'fetchControl' | 'rejections'>,
   ) {
     this.services = services
     this.params = params
@@ -117,8 +118,14 @@ export class ShareFetch implements DelayedOperation<Partition> {
       const share = shares.open(this.params.groupId, id)
       this.#opened.push({ id, share, replica: replicas.partition(id.topic, id.partition) })
     } catch (error) {
-      this.#failed.push(failed(id, error))
+      this.#failed.push(this.#fail(id, error))
     }
+  }
+
+  #fail(id: TopicIdPartition, error: unknown): SharedRecords {
+    if (!(error instanceof KafkaError)) return emptyResult(id, ErrorCode.UNKNOWN_SERVER_ERROR)
+    addRejection(this.context, error, id)
+    return emptyResult(id, error.code)
   }
 
   #wait(ms: number): Promise<void> {
@@ -187,7 +194,7 @@ export class ShareFetch implements DelayedOperation<Partition> {
     const partitions = [...this.#failed]
     for (const opened of this.#available()) {
       const { failure, fetchOffset } = opened.share
-      if (failure !== undefined) partitions.push(failed(opened.id, failure))
+      if (failure !== undefined) partitions.push(this.#fail(opened.id, failure))
       else if (fetchOffset !== undefined) readable.push(opened)
     }
     if (readable.length === 0) return { partitions, release: () => {} }
@@ -276,8 +283,4 @@ export class ShareFetch implements DelayedOperation<Partition> {
 
 function emptyResult(id: TopicIdPartition, errorCode: ErrorCode): SharedRecords {
   return { id, errorCode, records: NO_RECORDS, acquiredRecords: [] }
-}
-
-function failed(id: TopicIdPartition, error: unknown): SharedRecords {
-  return emptyResult(id, error instanceof KafkaError ? error.code : ErrorCode.UNKNOWN_SERVER_ERROR)
 }

@@ -6,6 +6,7 @@ import type {
 import { NO_START_OFFSET } from '../../coordinator/share/persister.ts'
 import type { Clock, Timer } from '../../env/time/clock.ts'
 import { ErrorCode, KafkaError } from '../../protocol/errors.ts'
+import { otherReason, RejectionError } from '../../protocol/rejection.ts'
 import type { AcquiredRecords, Acquisition } from './acquisition.ts'
 import type { DeadLetters } from './dead-letter-records.ts'
 import {
@@ -287,7 +288,12 @@ export class SharePartition {
 /** @throws KafkaError the client-facing error if the share coordinator rejected the request */
 function requirePersisted([response]: readonly SharePersisted[]): SharePersisted {
   if (response?.errorCode === ErrorCode.NONE) return response
-  throw new KafkaError(clientError(response?.errorCode), response?.errorMessage ?? undefined)
+  const code = clientError(response?.errorCode)
+  const message = response?.errorMessage ?? undefined
+  if (response?.errorCode !== ErrorCode.INVALID_REQUEST) throw new KafkaError(code, message)
+  const description =
+    'the group has no state for the partition: fetch it only after a heartbeat has assigned it'
+  throw new RejectionError(code, otherReason(description), message)
 }
 
 function clientError(errorCode: ErrorCode | undefined): ErrorCode {

@@ -2,6 +2,7 @@ import { NO_START_OFFSET, type SharePersister } from '../../coordinator/share/pe
 import type { Clocks } from '../../env/time/clock.ts'
 import type { MetadataImage } from '../../metadata/image.ts'
 import { ErrorCode, errorText, KafkaError } from '../../protocol/errors.ts'
+import { explained, otherReason, RejectionError } from '../../protocol/rejection.ts'
 import type { DynamicBrokerConfig } from '../config/dynamic-broker-config.ts'
 import { findOffset } from '../fetch/offset-lookup.ts'
 import type { Partition } from '../partition.ts'
@@ -156,7 +157,10 @@ export class SharePartitions {
     const partition = this.#current(groupId, id, replica)
     if (partition === undefined) {
       const { UNKNOWN_TOPIC_OR_PARTITION: code } = ErrorCode
-      throw new KafkaError(code, errorText(code))
+      const reason = otherReason(
+        'no member of the group has fetched the partition from this leader',
+      )
+      throw new RejectionError(code, reason, errorText(code))
     }
     try {
       await change(partition)
@@ -217,7 +221,12 @@ export class SharePartitions {
       isConsumer: true,
       readCommitted: false,
     })
-    if (found === undefined) throw new KafkaError(ErrorCode.OFFSET_NOT_AVAILABLE)
+    if (found === undefined) {
+      throw explained(
+        ErrorCode.OFFSET_NOT_AVAILABLE,
+        'no record is as recent as share.auto.offset.reset requires',
+      )
+    }
     return found.offset
   }
 

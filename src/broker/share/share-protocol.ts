@@ -1,6 +1,7 @@
 import { SHARE_VERSION } from '../../metadata/features.ts'
 import type { MetadataImage } from '../../metadata/image.ts'
-import { ErrorCode, KafkaError } from '../../protocol/errors.ts'
+import { ErrorCode } from '../../protocol/errors.ts'
+import { explained, fieldReason, RejectionError } from '../../protocol/rejection.ts'
 
 /** Length of a UUID in its text form. */
 const MAX_MEMBER_ID_LENGTH = 36
@@ -12,11 +13,19 @@ const MAX_MEMBER_ID_LENGTH = 36
  */
 export function requireShareProtocol({ features }: MetadataImage): void {
   if ((features.get(SHARE_VERSION) ?? 0) > 0) return
-  throw new KafkaError(ErrorCode.UNSUPPORTED_VERSION)
+  throw explained(
+    ErrorCode.UNSUPPORTED_VERSION,
+    'share groups are disabled, because share.version is 0',
+  )
 }
 
 /** @throws KafkaError INVALID_REQUEST */
-export function requireShareMemberId(memberId: string | null): void {
+export function requireShareMemberId(memberId: string | null): asserts memberId is string {
   if (memberId && memberId.length <= MAX_MEMBER_ID_LENGTH) return
-  throw new KafkaError(ErrorCode.INVALID_REQUEST, 'Invalid member id in the request.')
+  const reason = fieldReason(
+    'the length of memberId',
+    `1 to ${MAX_MEMBER_ID_LENGTH}`,
+    memberId?.length ?? 0,
+  )
+  throw new RejectionError(ErrorCode.INVALID_REQUEST, reason, 'Invalid member id in the request.')
 }

@@ -1,5 +1,6 @@
 import type { Peer } from '../../network/handler.ts'
-import { ErrorCode, KafkaError } from '../../protocol/errors.ts'
+import { ErrorCode } from '../../protocol/errors.ts'
+import { explained, RejectionError } from '../../protocol/rejection.ts'
 import { INITIAL_EPOCH, nextEpoch } from '../fetch/fetch-session.ts'
 
 /** A partition identified by topic id, because the topic's name may be unknown. */
@@ -99,8 +100,11 @@ export class ShareSessions {
   /** @throws KafkaError SHARE_SESSION_NOT_FOUND */
   require(groupId: string, memberId: string): ShareSession {
     const session = this.get(groupId, memberId)
-    if (session === undefined) throw new KafkaError(ErrorCode.SHARE_SESSION_NOT_FOUND)
-    return session
+    if (session !== undefined) return session
+    throw new RejectionError(ErrorCode.SHARE_SESSION_NOT_FOUND, {
+      kind: 'unknown-share-session',
+      memberId,
+    })
   }
 
   /**
@@ -110,7 +114,10 @@ export class ShareSessions {
    */
   continue(groupId: string, memberId: string, epoch: number): ShareSession {
     const session = this.require(groupId, memberId)
-    if (session.epoch !== epoch) throw new KafkaError(ErrorCode.INVALID_SHARE_SESSION_EPOCH)
+    if (session.epoch !== epoch) {
+      const reason = { kind: 'session-epoch', expected: session.epoch, received: epoch } as const
+      throw new RejectionError(ErrorCode.INVALID_SHARE_SESSION_EPOCH, reason)
+    }
     session.epoch = nextEpoch(epoch)
     return session
   }
@@ -127,7 +134,10 @@ export class ShareSessions {
   ): ShareSession {
     const last = this.get(groupId, memberId)
     if (last !== undefined) this.remove(last)
-    if (this.#size >= this.limit()) throw new KafkaError(ErrorCode.SHARE_SESSION_LIMIT_REACHED)
+    if (this.#size >= this.limit()) {
+      const description = `the broker has reached group.share.max.share.sessions (${this.limit()})`
+      throw explained(ErrorCode.SHARE_SESSION_LIMIT_REACHED, description)
+    }
     const session = new ShareSession(groupId, memberId, partitions)
     const members = this.#groups.getOrInsertComputed(groupId, () => new Map())
     members.set(memberId, session)

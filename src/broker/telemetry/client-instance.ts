@@ -1,4 +1,5 @@
-import { ErrorCode, KafkaError } from '../../protocol/errors.ts'
+import { ErrorCode, type KafkaError } from '../../protocol/errors.ts'
+import { explained, invalidField } from '../../protocol/rejection.ts'
 import type { PushTelemetryRequest } from '../../protocol/schema/push-telemetry.ts'
 import type { ClientAttributes, RequestedMetrics } from './subscriptions.ts'
 
@@ -58,22 +59,57 @@ export class ClientInstance implements ClientInstanceOptions {
 
   /** @throws KafkaError if the push is invalid or too early */
   accept(request: PushTelemetryRequest, nowMs: number, maxBytes: number): void {
-    this.lastError = this.#validatePush(request, nowMs, maxBytes)
+    const error = this.#validatePush(request, nowMs, maxBytes)
+    this.lastError = error?.code ?? ErrorCode.NONE
     this.#isTerminating = request.terminating
-    if (this.lastError !== ErrorCode.NONE) throw new KafkaError(this.lastError)
+    if (error !== undefined) throw error
   }
 
-  #validatePush(request: PushTelemetryRequest, nowMs: number, maxBytes: number): ErrorCode {
-    if (this.#isTerminating) return ErrorCode.INVALID_REQUEST
+  /** Creates the error for a request before the end of the interval. */
+  tooEarly(): KafkaError {
+    const description = `the previous request was less than the push interval (${this.intervalMs} ms) ago`
+    return explained(ErrorCode.THROTTLING_QUOTA_EXCEEDED, description)
+  }
+
+  #validatePush(
+    request: PushTelemetryRequest,
+    nowMs: number,
+    maxBytes: number,
+  ): KafkaError | undefined {
+    if (this.#isTerminating) {
+      return explained(
+        ErrorCode.INVALID_REQUEST,
+        'the client has already sent its terminating push',
+      )
+    }
     // A client sends its first push after a random fraction of the interval.
     const isDue = this.#subscribedMs > this.#pushedMs || nowMs - this.#pushedMs >= this.intervalMs
     if (isDue) this.#pushedMs = nowMs
-    else if (!request.terminating) return ErrorCode.THROTTLING_QUOTA_EXCEEDED
-    if (request.subscriptionId !== this.subscriptionId) return ErrorCode.UNKNOWN_SUBSCRIPTION_ID
-    const { compressionType, metrics } = request
-    if (compressionType < 0 || compressionType >= KNOWN_COMPRESSION_TYPES) {
-      return ErrorCode.UNSUPPORTED_COMPRESSION_TYPE
+    else if (!request.terminating) return this.tooEarly()
+    const { subscriptionId, compressionType, metrics } = request
+    if (subscriptionId !== this.subscriptionId) {
+      return invalidField(
+        ErrorCode.UNKNOWN_SUBSCRIPTION_ID,
+        'subscriptionId',
+        this.subscriptionId,
+        subscriptionId,
+      )
     }
-    return metrics.length > maxBytes ? ErrorCode.TELEMETRY_TOO_LARGE : ErrorCode.NONE
+    if (compressionType < 0 || compressionType >= KNOWN_COMPRESSION_TYPES) {
+      const expected = `0 to ${KNOWN_COMPRESSION_TYPES - 1}`
+      return invalidField(
+        ErrorCode.UNSUPPORTED_COMPRESSION_TYPE,
+        'compressionType',
+        expected,
+        compressionType,
+      )
+    }
+    if (metrics.length <= maxBytes) return undefined
+    return invalidField(
+      ErrorCode.TELEMETRY_TOO_LARGE,
+      'the size of metrics',
+      `at most ${maxBytes}`,
+      metrics.length,
+    )
   }
 }

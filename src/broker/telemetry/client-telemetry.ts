@@ -2,11 +2,12 @@ import { type Random, randomUuid } from '../../env/random.ts'
 import type { Clock } from '../../env/time/clock.ts'
 import type { Peer, RequestContext } from '../../network/handler.ts'
 import { ZERO_UUID } from '../../protocol/codec/field.ts'
-import { ErrorCode, KafkaError } from '../../protocol/errors.ts'
+import { ErrorCode } from '../../protocol/errors.ts'
 import { bucketsOfGrownMap, inHashOrder, javaHashCode } from '../../protocol/java/hash.ts'
 import { uuidHashCode } from '../../protocol/java/uuid.ts'
 import { METADATA_TOPIC_ID } from '../../protocol/metadata-topic.ts'
 import { crc32c, decompress } from '../../protocol/records/index.ts'
+import { explained, invalidField } from '../../protocol/rejection.ts'
 import type { GetTelemetrySubscriptionsResponse } from '../../protocol/schema/get-telemetry-subscriptions.ts'
 import type { PushTelemetryRequest } from '../../protocol/schema/push-telemetry.ts'
 import { ClientInstance } from './client-instance.ts'
@@ -66,8 +67,7 @@ export class ClientTelemetry {
     const { random, maxBytes, clock } = this.options
     const clientInstanceId = requestedId === ZERO_UUID ? randomUuid(random) : requestedId
     const instance = this.#instance(context, clientInstanceId)
-    if (!instance.acceptSubscriptionRequest(clock.monotonicMs()))
-      throw new KafkaError(ErrorCode.THROTTLING_QUOTA_EXCEEDED)
+    if (!instance.acceptSubscriptionRequest(clock.monotonicMs())) throw instance.tooEarly()
     return {
       errorCode: ErrorCode.NONE,
       clientInstanceId,
@@ -82,7 +82,10 @@ export class ClientTelemetry {
 
   push(context: RequestContext, request: PushTelemetryRequest): void {
     const { clientInstanceId, terminating, compressionType, metrics } = request
-    if (RESERVED_IDS.has(clientInstanceId)) throw new KafkaError(ErrorCode.INVALID_REQUEST)
+    if (RESERVED_IDS.has(clientInstanceId)) {
+      const expected = 'the id that GetTelemetrySubscriptions returns'
+      throw invalidField(ErrorCode.INVALID_REQUEST, 'clientInstanceId', expected, clientInstanceId)
+    }
     const instance = this.#instance(context, clientInstanceId)
     const { clock, maxBytes, pushed } = this.options
     instance.accept(request, clock.monotonicMs(), maxBytes)
@@ -93,7 +96,10 @@ export class ClientTelemetry {
       pushed.take(clientInstanceId, labels, bytes, terminating ? 0 : instance.intervalMs)
     } catch (cause) {
       instance.lastError = ErrorCode.INVALID_RECORD
-      throw new KafkaError(ErrorCode.INVALID_RECORD, undefined, { cause })
+      throw explained(
+        ErrorCode.INVALID_RECORD,
+        `the metrics cannot be decoded: ${(cause as Error).message}`,
+      )
     }
   }
 

@@ -1,3 +1,4 @@
+import { OFFSETS_TOPIC } from '../../coordinator/group/offsets-topic.ts'
 import type {
   SupportedOperation,
   TransactionalWriter,
@@ -5,6 +6,7 @@ import type {
 import type { TransactionToAddTo } from '../../coordinator/transaction/added-partitions.ts'
 import type { Clock } from '../../env/time/clock.ts'
 import { ErrorCode, KafkaError } from '../../protocol/errors.ts'
+import { explained, invalidField, withCode } from '../../protocol/rejection.ts'
 import { groupByTopic } from '../../protocol/topic-partition.ts'
 import type { VerificationGuard } from '../../storage/producer/transaction-verification.ts'
 import type { Partition } from '../partition.ts'
@@ -113,13 +115,13 @@ export class AddPartitionsToTxnManager {
         for (const { partitionIndex, partitionErrorCode } of resultsByPartition) {
           if (partitionErrorCode === ErrorCode.NONE) continue
           const partition = requested.get(name)?.get(partitionIndex)
-          const code = translateError(partitionErrorCode as ErrorCode, writer.operation)
-          if (partition !== undefined) errors.set(partition, new KafkaError(code))
+          const error = coordinatorError(partitionErrorCode as ErrorCode, writer, name)
+          if (partition !== undefined) errors.set(partition, translate(error, writer.operation))
         }
       }
     } catch (error) {
       if (!(error instanceof KafkaError)) throw error
-      for (const partition of partitions) errors.set(partition, error)
+      for (const partition of partitions) errors.set(partition, translate(error, writer.operation))
     }
     return errors
   }
@@ -157,10 +159,30 @@ function transactionOf(
   }
 }
 
-function translateError(code: ErrorCode, operation: SupportedOperation): ErrorCode {
+/** Explains an error code of the coordinator, which may be on another broker. */
+function coordinatorError(code: ErrorCode, writer: TransactionalWriter, topic: string): KafkaError {
+  const { transactionalId, producerId, producerEpoch } = writer
+  if (code === ErrorCode.PRODUCER_FENCED) {
+    return invalidField(
+      code,
+      'producerEpoch',
+      `the current epoch of ${transactionalId}`,
+      producerEpoch,
+    )
+  }
+  if (code === ErrorCode.INVALID_PRODUCER_ID_MAPPING) {
+    return invalidField(code, 'producerId', `the producer id of ${transactionalId}`, producerId)
+  }
+  if (code === ErrorCode.TRANSACTION_ABORTABLE && topic === OFFSETS_TOPIC) {
+    return explained(code, 'AddOffsetsToTxn has not added the group to an ongoing transaction')
+  }
+  return new KafkaError(code)
+}
+
+function translate(error: KafkaError, operation: SupportedOperation): KafkaError {
+  const { code } = error
   // Producers expect this error from a partition leader.
-  if (code === ErrorCode.PRODUCER_FENCED) return ErrorCode.INVALID_PRODUCER_EPOCH
-  const isSupported = operation !== 'defaultError'
-  if (code === ErrorCode.TRANSACTION_ABORTABLE && !isSupported) return ErrorCode.INVALID_TXN_STATE
-  return code
+  if (code === ErrorCode.PRODUCER_FENCED) return withCode(error, ErrorCode.INVALID_PRODUCER_EPOCH)
+  const isUnsupported = code === ErrorCode.TRANSACTION_ABORTABLE && operation === 'defaultError'
+  return isUnsupported ? withCode(error, ErrorCode.INVALID_TXN_STATE) : error
 }

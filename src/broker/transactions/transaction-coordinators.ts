@@ -4,11 +4,13 @@ import type {
   TransactionToAddTo,
 } from '../../coordinator/transaction/added-partitions.ts'
 import { TRANSACTION_STATE_TOPIC } from '../../coordinator/transaction/transaction-config.ts'
+import type { TransactionRequestContext } from '../../coordinator/transaction/transaction-coordinator.ts'
 import type { Logger } from '../../env/logger.ts'
 import type { MetadataImage } from '../../metadata/image.ts'
 import { failureFields } from '../../network/failure-fields.ts'
 import type { Input } from '../../protocol/codec/index.ts'
 import { ErrorCode, errorName, KafkaError } from '../../protocol/errors.ts'
+import { RejectionError } from '../../protocol/rejection.ts'
 import {
   AddPartitionsToTxnRequest,
   AddPartitionsToTxnResponse,
@@ -72,8 +74,13 @@ export class TransactionCoordinators {
     const { nodeId, own } = this.options
     const leader = this.#coordinatorOf(transaction.transactionalId)
     if (leader === nodeId) {
-      const context = { apiVersion: AddPartitionsToTxnRequest.versions.max }
+      const context: TransactionRequestContext = {
+        apiVersion: AddPartitionsToTxnRequest.versions.max,
+      }
       const response = await own.addPartitionsToTxn(context, requestOf([transaction]))
+      // Unlike the response, this has the expected value.
+      const whole = context.rejections?.find(({ topic }) => topic === undefined)
+      if (whole?.reason !== undefined) throw new RejectionError(whole.code, whole.reason)
       return topicsIn(response, transaction)
     }
     const key = transaction.transactionalId

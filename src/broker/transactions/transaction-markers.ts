@@ -3,6 +3,7 @@ import { OFFSETS_TOPIC } from '../../coordinator/group/offsets-topic.ts'
 import { markerOf, type TransactionEnd } from '../../coordinator/runtime/transaction.ts'
 import type { Logger } from '../../env/logger.ts'
 import type { Clock } from '../../env/time/clock.ts'
+import { addRejection, type Rejections } from '../../network/rejections.ts'
 import { asKafkaError } from '../../network/unexpected-error.ts'
 import type { Input } from '../../protocol/codec/index.ts'
 import { ErrorCode, type KafkaError } from '../../protocol/errors.ts'
@@ -40,11 +41,16 @@ export class TransactionMarkers {
   }
 
   /** Never rejects. */
-  async writeMarkers({ markers }: WriteTxnMarkersRequest): Promise<ResponseData> {
+  async writeMarkers(
+    { markers }: WriteTxnMarkersRequest,
+    context: Rejections = {},
+  ): Promise<ResponseData> {
     const written = markers.map(async ({ topics, transactionResult, ...marker }) => {
       const end: TransactionEnd = { ...marker, committed: transactionResult }
       const ended = topics.map(async ({ name, partitionIndexes }) => {
-        const partitions = partitionIndexes.map((index) => this.#partition(name, index, end))
+        const partitions = partitionIndexes.map((index) =>
+          this.#partition(context, name, index, end),
+        )
         return { name, partitions: await Promise.all(partitions) }
       })
       return { producerId: marker.producerId, topics: await Promise.all(ended) }
@@ -53,6 +59,7 @@ export class TransactionMarkers {
   }
 
   async #partition(
+    context: Rejections,
     topic: string,
     partitionIndex: number,
     end: TransactionEnd,
@@ -63,8 +70,10 @@ export class TransactionMarkers {
         await this.options.groups.completeTransaction(partitionIndex, end)
       else await this.#append(partition, end)
       return { partitionIndex, errorCode: ErrorCode.NONE }
-    } catch (error) {
-      return { partitionIndex, errorCode: this.#codeOf(error) }
+    } catch (cause) {
+      const error = asKafkaError(cause, this.options.logger, 'Failed to write a transaction marker')
+      addRejection(context, error, { topic, partition: partitionIndex })
+      return { partitionIndex, errorCode: error.code }
     }
   }
 
@@ -80,9 +89,5 @@ export class TransactionMarkers {
       }
       partition.appendAsCoordinator(marker, -1, appended, { transactionVersion })
     })
-  }
-
-  #codeOf(error: unknown): ErrorCode {
-    return asKafkaError(error, this.options.logger, 'Failed to write a transaction marker').code
   }
 }

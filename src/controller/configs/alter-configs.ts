@@ -144,7 +144,7 @@ export function incrementalAlterConfigs(
   context: DecisionContext,
   { resources, validateOnly }: IncrementalAlterConfigsRequest,
 ): Decision<IncrementalAlterConfigsResponse> {
-  if (resources.some(({ configs }) => configs.some(isUnknown))) return rejectAll(resources)
+  if (resources.some(({ configs }) => configs.some(isUnknownOperation))) return rejectAll(resources)
   const records: NewRecord[] = []
   const responses = alterEach(resources, (resource): ApiError => {
     let changes: ConfigChanges
@@ -162,7 +162,7 @@ export function incrementalAlterConfigs(
   return configDecision(context, records, responses, validateOnly)
 }
 
-function isUnknown({ configOperation }: Alteration): boolean {
+export function isUnknownOperation({ configOperation }: Alteration): boolean {
   return !Object.values<number>(Operation).includes(configOperation)
 }
 

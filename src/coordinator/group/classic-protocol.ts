@@ -37,10 +37,10 @@ export class ClassicProtocol {
       : this.consumer.classicJoin.run(context, group, request, mayDescribe)
   }
 
-  sync(request: SyncGroupRequest): Outcome<SyncResponse> {
+  sync(context: GroupRequestContext, request: SyncGroupRequest): Outcome<SyncResponse> {
     const group = this.#consumerGroup(request.groupId)
     return group === undefined
-      ? immediate(this.classic.sync.run(request))
+      ? immediate(this.classic.sync.run(context, request))
       : this.consumer.classicMembers.sync(group, request)
   }
 
@@ -51,11 +51,15 @@ export class ClassicProtocol {
       : this.consumer.classicMembers.heartbeat(group, request)
   }
 
-  leave(groupId: string, members: LeaveGroupRequest['members']): Outcome<LeaveResponse> {
+  leave(
+    context: GroupRequestContext,
+    groupId: string,
+    members: LeaveGroupRequest['members'],
+  ): Outcome<LeaveResponse> {
     const group = this.#consumerGroup(groupId)
     return group === undefined
-      ? this.classic.leave.run(groupId, members)
-      : this.consumer.classicMembers.leave(group, members)
+      ? this.classic.leave.run(context, groupId, members)
+      : this.consumer.classicMembers.leave(context, group, members)
   }
 
   /** Ignores an empty consumer group, because a classic group may replace it. */

@@ -1,5 +1,7 @@
+import { addReason, addRejection, recording } from '../../network/rejections.ts'
 import type { Input } from '../../protocol/codec/index.ts'
 import { ErrorCode, type KafkaError } from '../../protocol/errors.ts'
+import { fieldReason } from '../../protocol/rejection.ts'
 import type { ConsumerGroupHeartbeatRequest } from '../../protocol/schema/consumer-group-heartbeat.ts'
 import type { DeleteGroupsResponse } from '../../protocol/schema/delete-groups.ts'
 import type { HeartbeatRequest, HeartbeatResponse } from '../../protocol/schema/heartbeat.ts'
@@ -83,7 +85,11 @@ export class GroupCoordinator {
       sessionTimeoutMs < groupMinSessionTimeoutMs ||
       sessionTimeoutMs > groupMaxSessionTimeoutMs
     ) {
-      return Promise.resolve(joinError(ErrorCode.INVALID_SESSION_TIMEOUT, memberId))
+      const expected = `${groupMinSessionTimeoutMs} to ${groupMaxSessionTimeoutMs}`
+      const reason = fieldReason('sessionTimeoutMs', expected, sessionTimeoutMs)
+      return Promise.resolve(
+        joinError(addReason(context, ErrorCode.INVALID_SESSION_TIMEOUT, reason), memberId),
+      )
     }
     return this.partitions.runJoin(
       context,
@@ -103,7 +109,7 @@ export class GroupCoordinator {
     return this.partitions.runForMember(
       context,
       request,
-      ({ classicProtocol }) => classicProtocol.sync(request),
+      ({ classicProtocol }) => classicProtocol.sync(context, request),
       ({ code }) => syncError(code),
     )
   }
@@ -113,7 +119,7 @@ export class GroupCoordinator {
     request: HeartbeatRequest,
   ): Promise<Input<typeof HeartbeatResponse>> {
     const { groupId } = request
-    if (groupId === '') return { errorCode: ErrorCode.INVALID_GROUP_ID }
+    if (groupId === '') return { errorCode: addReason(context, ErrorCode.INVALID_GROUP_ID) }
     const errorCode = await this.partitions.runForMember(
       context,
       request,
@@ -126,7 +132,7 @@ export class GroupCoordinator {
 
   /** @param request normalized to the form of version 3 and later */
   leaveGroup(
-    _context: GroupRequestContext,
+    context: GroupRequestContext,
     request: LeaveGroupRequest,
   ): Promise<Input<typeof LeaveGroupResponse>> {
     const { groupId, members } = request
@@ -134,8 +140,8 @@ export class GroupCoordinator {
     if (groupId === '') return Promise.resolve(errorResponse(ErrorCode.INVALID_GROUP_ID))
     return this.partitions.run(
       groupId,
-      ({ classicProtocol }) => classicProtocol.leave(groupId, members),
-      ({ code }) => {
+      ({ classicProtocol }) => classicProtocol.leave(context, groupId, members),
+      recording(context, ({ code }) => {
         if (code !== ErrorCode.UNKNOWN_MEMBER_ID) return errorResponse(code)
         // The group does not exist, so every member is unknown.
         const errorCode = ErrorCode.UNKNOWN_MEMBER_ID
@@ -147,7 +153,7 @@ export class GroupCoordinator {
             errorCode,
           })),
         }
-      },
+      }),
     )
   }
 
@@ -171,17 +177,18 @@ export class GroupCoordinator {
    * @param request only existing and authorized topics
    */
   async txnOffsetCommit(
-    { apiVersion }: GroupRequestContext,
+    context: GroupRequestContext,
     request: TxnOffsetCommitRequest,
   ): Promise<TxnOffsetCommitResult> {
     const { groupId, transactionalId, producerId, producerEpoch } = request
-    if (groupId === '') return txnOffsetCommitError(request, ErrorCode.INVALID_GROUP_ID)
-    const operation = txnOffsetCommitOperation(apiVersion)
+    if (groupId === '')
+      return txnOffsetCommitError(request, addReason(context, ErrorCode.INVALID_GROUP_ID))
+    const operation = txnOffsetCommitOperation(context.apiVersion)
     return this.partitions.runTransactional(
       groupId,
       { transactionalId, producerId, producerEpoch, operation },
-      ({ offsets }) => offsets.commitTransactional(apiVersion, request),
-      ({ code }) => txnOffsetCommitError(request, code),
+      ({ offsets }) => offsets.commitTransactional(context, request),
+      recording(context, ({ code }) => txnOffsetCommitError(request, code)),
     )
   }
 
@@ -194,33 +201,37 @@ export class GroupCoordinator {
    *   (KIP-447). The response then includes the commits in flight, and waits for them.
    */
   offsetFetch(
-    _context: GroupRequestContext,
+    context: GroupRequestContext,
     group: OffsetFetchGroup,
     requireStable: boolean,
   ): Promise<OffsetFetchGroupResult> {
     const { groupId } = group
-    const onError = ({ code }: KafkaError): OffsetFetchGroupResult => ({
-      groupId,
-      topics: [],
+    const onError = (error: KafkaError): OffsetFetchGroupResult => {
+      addRejection(context, error, { key: groupId })
       // Consumers before Kafka 3.9 do not expect this error here, but retry NOT_COORDINATOR.
-      errorCode: code === ErrorCode.COORDINATOR_NOT_AVAILABLE ? ErrorCode.NOT_COORDINATOR : code,
-    })
+      const isUnavailable = error.code === ErrorCode.COORDINATOR_NOT_AVAILABLE
+      return {
+        groupId,
+        topics: [],
+        errorCode: isUnavailable ? ErrorCode.NOT_COORDINATOR : error.code,
+      }
+    }
     if (!requireStable) {
       return this.partitions.read(
         groupId,
-        ({ committed }) => fetchOffsets(committed, group, false),
+        ({ committed }) => fetchOffsets(context, committed, group, false),
         onError,
       )
     }
     return this.partitions.run(
       groupId,
-      (machine) => ({ records: [], response: fetchOffsets(machine, group, true) }),
+      (machine) => ({ records: [], response: fetchOffsets(context, machine, group, true) }),
       onError,
     )
   }
 
   offsetDelete(
-    _context: GroupRequestContext,
+    context: GroupRequestContext,
     request: OffsetDeleteRequest,
   ): Promise<OffsetDeleteResult> {
     const errorResponse = (errorCode: ErrorCode) => ({ errorCode, topics: [] })
@@ -228,7 +239,7 @@ export class GroupCoordinator {
     return this.partitions.run(
       request.groupId,
       ({ offsets }) => offsets.delete(request),
-      ({ code }) => errorResponse(code),
+      recording(context, ({ code }) => errorResponse(code)),
     )
   }
 
@@ -242,7 +253,9 @@ export class GroupCoordinator {
     try {
       requireValidHeartbeat(request, context.apiVersion, consumerGroupAssignors)
     } catch (error) {
-      return Promise.resolve(consumerHeartbeatError(this.partitions.responseError(error)))
+      return Promise.resolve(
+        recording(context, consumerHeartbeatError)(this.partitions.responseError(error)),
+      )
     }
     const heartbeat = () =>
       this.partitions.runHeartbeat(
@@ -309,22 +322,19 @@ export class GroupCoordinator {
   }
 
   /** @returns one entry per group, in request order */
-  deleteGroups(
-    _context: GroupRequestContext,
-    groupIds: readonly string[],
-  ): Promise<DeletedGroup[]> {
+  deleteGroups(context: GroupRequestContext, groupIds: readonly string[]): Promise<DeletedGroup[]> {
     return Promise.all(
       groupIds.map(async (groupId) => ({
         groupId,
-        errorCode: await this.#deleteGroup(groupId),
+        errorCode: await this.#deleteGroup(context, groupId),
       })),
     )
   }
 
   /** Deletes the share state first, so that a failure leaves no orphaned state. */
-  async #deleteGroup(groupId: string): Promise<ErrorCode> {
+  async #deleteGroup(context: GroupRequestContext, groupId: string): Promise<ErrorCode> {
     const { partitions } = this
-    const codeOf = ({ code }: KafkaError): ErrorCode => code
+    const codeOf = recording(context, ({ code }) => code, groupId)
     const errorCode = await partitions.run<ErrorCode>(
       groupId,
       ({ share }) => share.offsets.deleteState(groupId),

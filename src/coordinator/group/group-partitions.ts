@@ -2,6 +2,7 @@ import type { Logger } from '../../env/logger.ts'
 import type { Random } from '../../env/random.ts'
 import type { Executor } from '../../env/threads/executor.ts'
 import type { Clocks } from '../../env/time/clock.ts'
+import { recording } from '../../network/rejections.ts'
 import { asKafkaError } from '../../network/unexpected-error.ts'
 import { ErrorCode, KafkaError } from '../../protocol/errors.ts'
 import { groupRecords } from '../../protocol/record-types.ts'
@@ -188,18 +189,19 @@ export class GroupPartitions {
       .catch((error: unknown) => onError(this.responseError(error)))
   }
 
-  /** Like {@link run}, and records the member's connection. */
+  /** Like {@link run}, and records the member's connection and the error. */
   runForMember<R>(
-    { peer }: GroupRequestContext,
+    context: GroupRequestContext,
     { groupId, memberId }: MemberRequest,
     operation: (machine: GroupStateMachine) => Outcome<R>,
     onError: (error: KafkaError) => R,
   ): Promise<R> {
+    const { peer } = context
     const tracked = (machine: GroupStateMachine): Outcome<R> => {
       if (peer !== undefined) machine.connections.track(groupId, memberId, peer)
       return operation(machine)
     }
-    return this.run(groupId, tracked, onError)
+    return this.run(groupId, tracked, recording(context, onError))
   }
 
   /** Like {@link runForMember}, for a join, whose response may contain a new member id. */
@@ -220,7 +222,7 @@ export class GroupPartitions {
       void this.runForMember(context, { groupId, memberId }, run, () => {})
     }
     notify(memberId, 'beforeJoin')
-    const joining = this.run(groupId, operation, onError)
+    const joining = this.run(groupId, operation, recording(context, onError))
     notify(memberId, 'afterJoin')
     const response = await joining
     const assignedId = memberIdOf(response)

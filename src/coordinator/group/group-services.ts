@@ -1,6 +1,7 @@
 import type { Logger } from '../../env/logger.ts'
 import type { Random } from '../../env/random.ts'
 import type { Clocks } from '../../env/time/clock.ts'
+import type { Rejections } from '../../network/rejections.ts'
 import type { StateMachineContext } from '../runtime/state-machine.ts'
 import type { SharePersister } from '../share/persister.ts'
 import type { GroupCoordinatorConfig } from './group-config.ts'
@@ -29,7 +30,7 @@ export interface GroupServices {
 }
 
 /** Request attributes that are not in the request body. */
-export interface GroupRequestContext {
+export interface GroupRequestContext extends Rejections {
   /** Undefined if the request did not arrive on a connection. */
   readonly peer?: MemberPeer
   readonly apiVersion: number

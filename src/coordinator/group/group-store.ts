@@ -1,5 +1,6 @@
 import { ErrorCode, KafkaError } from '../../protocol/errors.ts'
 import { inTimelineOrder, javaHashCode } from '../../protocol/java/hash.ts'
+import { explained, otherReason, RejectionError, unknownGroup } from '../../protocol/rejection.ts'
 import { ClassicGroup } from './classic/classic-group.ts'
 import { ConsumerGroup } from './consumer/consumer-group.ts'
 import { ShareGroup } from './share/share-group.ts'
@@ -72,45 +73,64 @@ export class GroupStore {
   require(groupId: string): GroupWithOffsets {
     const group = this.findWithOffsets(groupId)
     if (group !== undefined) return group
-    throw new KafkaError(ErrorCode.GROUP_ID_NOT_FOUND, `Group ${groupId} not found.`)
+    const message = `Group ${groupId} not found.`
+    if (!this.share.has(groupId))
+      throw unknownGroup(ErrorCode.GROUP_ID_NOT_FOUND, groupId, { message })
+    const reason = otherReason(`${groupId} is a share group, which has no committed offsets`)
+    throw new RejectionError(ErrorCode.GROUP_ID_NOT_FOUND, reason, message)
+  }
+
+  /** Creates the error for a classic member's request whose group is missing or has another type. */
+  notClassic(groupId: string): KafkaError {
+    if (!this.has(groupId)) return unknownGroup(ErrorCode.UNKNOWN_MEMBER_ID, groupId)
+    return explained(ErrorCode.UNKNOWN_MEMBER_ID, `group ${groupId} is not a classic group`)
+  }
+
+  /**
+   * Creates the error for a group that is missing or has another type.
+   *
+   * @param memberEpoch that of a heartbeat, which would have created the group with the epoch 0
+   */
+  notFound(
+    groupId: string,
+    type: 'consumer' | 'share' | 'streams',
+    memberEpoch?: number,
+  ): KafkaError {
+    const code = ErrorCode.GROUP_ID_NOT_FOUND
+    if (this.has(groupId)) return new KafkaError(code, `Group ${groupId} is not a ${type} group.`)
+    const subject =
+      memberEpoch === undefined ? 'Group' : `${type[0]!.toUpperCase()}${type.slice(1)} group`
+    return unknownGroup(code, groupId, {
+      epoch: memberEpoch,
+      message: `${subject} ${groupId} not found.`,
+    })
   }
 
   /** @throws KafkaError GROUP_ID_NOT_FOUND if the group is missing or has another type */
   requireConsumer(groupId: string): ConsumerGroup {
     const group = this.find(groupId)
     if (group instanceof ConsumerGroup) return group
-    throw new KafkaError(
-      ErrorCode.GROUP_ID_NOT_FOUND,
-      this.has(groupId)
-        ? `Group ${groupId} is not a consumer group.`
-        : `Group ${groupId} not found.`,
-    )
+    throw this.notFound(groupId, 'consumer')
   }
 
   /**
-   * @param notFound the error message if no group has this id
+   * @param memberEpoch as in {@link notFound}
    * @throws KafkaError GROUP_ID_NOT_FOUND if the group is missing or has another type
    */
-  requireShare(groupId: string, notFound = `Group ${groupId} not found.`): ShareGroup {
+  requireShare(groupId: string, memberEpoch?: number): ShareGroup {
     const group = this.share.get(groupId)
     if (group !== undefined) return group
-    throw new KafkaError(
-      ErrorCode.GROUP_ID_NOT_FOUND,
-      this.has(groupId) ? `Group ${groupId} is not a share group.` : notFound,
-    )
+    throw this.notFound(groupId, 'share', memberEpoch)
   }
 
   /**
-   * @param notFound the error message if no group has this id
+   * @param memberEpoch as in {@link notFound}
    * @throws KafkaError GROUP_ID_NOT_FOUND if the group is missing or has another type
    */
-  requireStreams(groupId: string, notFound = `Group ${groupId} not found.`): StreamsGroup {
+  requireStreams(groupId: string, memberEpoch?: number): StreamsGroup {
     const group = this.streams.get(groupId)
     if (group !== undefined && !this.classic.has(groupId)) return group
-    throw new KafkaError(
-      ErrorCode.GROUP_ID_NOT_FOUND,
-      this.has(groupId) ? `Group ${groupId} is not a streams group.` : notFound,
-    )
+    throw this.notFound(groupId, 'streams', memberEpoch)
   }
 
   create(groupId: string, nowMs: number): ClassicGroup {

@@ -1,5 +1,6 @@
 import { parseUuid } from '../../protocol/codec/uuid.ts'
-import { ErrorCode, KafkaError } from '../../protocol/errors.ts'
+import { ErrorCode } from '../../protocol/errors.ts'
+import { invalidField } from '../../protocol/rejection.ts'
 import type { SharePartitionId } from './persister.ts'
 
 /** Identifies a share partition: a group and a topic partition. */
@@ -26,7 +27,9 @@ export function parseCoordinatorKey(text: string): string {
   const topicId = parseUuid(id)
   const partition = Number(digits)
   if (groupId.trim() === '' || topicId === undefined || partition >= INT32 || partition < -INT32) {
-    throw new KafkaError(ErrorCode.INVALID_REQUEST)
+    const expected =
+      'GROUP:TOPIC_ID:PARTITION for the key type 2 (the members of a share group use the type 0)'
+    throw invalidField(ErrorCode.INVALID_REQUEST, 'key', expected, text)
   }
   return coordinatorKey({ groupId, topicId, partition })
 }

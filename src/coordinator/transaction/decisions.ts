@@ -1,4 +1,5 @@
 import { ErrorCode, KafkaError } from '../../protocol/errors.ts'
+import { explained, invalidField } from '../../protocol/rejection.ts'
 import type { TopicPartitions } from './topic-partitions.ts'
 import {
   FIRST_EPOCH,
@@ -9,7 +10,7 @@ import {
   type Transaction,
   TV_0,
 } from './transaction.ts'
-import { isPrepared, TransactionState } from './transaction-state.ts'
+import { isPrepared, TransactionState, transactionStateName } from './transaction-state.ts'
 import {
   bumpsEpochs,
   completed,
@@ -17,6 +18,7 @@ import {
   nextProducer,
   prepared,
   withPartitions,
+  wrongEpoch,
 } from './transitions.ts'
 
 /** The producer id and epoch in a request. */
@@ -51,7 +53,7 @@ export function decideInit(
 ): Transaction | typeof FENCE | typeof NEEDS_PRODUCER_ID {
   if (isPrepared(current.state)) throw new KafkaError(ErrorCode.CONCURRENT_TRANSACTIONS)
   if (expected !== undefined && !isValidProducerId(current, expected)) {
-    throw new KafkaError(ErrorCode.PRODUCER_FENCED)
+    throw wrongProducerId(ErrorCode.PRODUCER_FENCED, current, expected.producerId)
   }
   if (current.state === TransactionState.ONGOING) return FENCE
   const epoch = expected?.producerEpoch
@@ -103,8 +105,18 @@ export function requireWritable(current: Transaction, producer: Producer): void 
 }
 
 function requireProducer(current: Transaction, { producerId, producerEpoch }: Producer): void {
-  if (current.producerId !== producerId) throw new KafkaError(ErrorCode.INVALID_PRODUCER_ID_MAPPING)
-  if (current.producerEpoch !== producerEpoch) throw new KafkaError(ErrorCode.PRODUCER_FENCED)
+  if (current.producerId !== producerId) {
+    throw wrongProducerId(ErrorCode.INVALID_PRODUCER_ID_MAPPING, current, producerId)
+  }
+  if (current.producerEpoch !== producerEpoch) throw wrongEpoch(current, producerEpoch)
+}
+
+const wrongProducerId = (code: ErrorCode, current: Transaction, received: number): KafkaError =>
+  invalidField(code, 'producerId', `${current.producerId} for ${current.transactionalId}`, received)
+
+function notEndable({ state }: Transaction, committed: boolean): KafkaError {
+  const description = `the request is ${committed ? 'a commit' : 'an abort'}, but no transaction is ongoing: the state is ${transactionStateName(state)}`
+  return explained(ErrorCode.INVALID_TXN_STATE, description)
 }
 
 /**
@@ -125,7 +137,7 @@ export function decideClassicEnd(
     return prepared(current, committed, TV_0, NO_PRODUCER_ID, nowMs)
   }
   if (hasEndedWith(current.state, committed)) return undefined
-  throw new KafkaError(ErrorCode.INVALID_TXN_STATE)
+  throw notEndable(current, committed)
 }
 
 /**
@@ -147,18 +159,18 @@ export function decideEnd(
   if (isPrepared(state)) throw new KafkaError(ErrorCode.CONCURRENT_TRANSACTIONS)
   const isReplaced = hasBeenReplaced(current, producer)
   if (current.producerId !== producer.producerId && !isReplaced) {
-    throw new KafkaError(ErrorCode.INVALID_PRODUCER_ID_MAPPING)
+    throw wrongProducerId(ErrorCode.INVALID_PRODUCER_ID_MAPPING, current, producer.producerId)
   }
   const hasEnded =
     state === TransactionState.COMPLETE_COMMIT || state === TransactionState.COMPLETE_ABORT
   const isRetry = isReplaced || current.producerEpoch === producer.producerEpoch + 1
   if (producer.producerEpoch !== current.producerEpoch && !(hasEnded && isRetry)) {
-    throw new KafkaError(ErrorCode.PRODUCER_FENCED)
+    throw wrongEpoch(current, producer.producerEpoch)
   }
   if (isRetry && hasEndedWith(state, committed)) return undefined
   // An empty transaction can be aborted, since the client may not know whether its writes arrived.
   const mayEnd = state === TransactionState.ONGOING || (!committed && !isRetry)
-  if (!mayEnd) throw new KafkaError(ErrorCode.INVALID_TXN_STATE)
+  if (!mayEnd) throw notEndable(current, committed)
   const nextId = successorOf(current, transactionVersion, newProducerId)
   if (nextId === NEEDS_PRODUCER_ID) return NEEDS_PRODUCER_ID
   return prepared(current, committed, transactionVersion, nextId, nowMs)

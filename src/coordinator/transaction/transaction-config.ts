@@ -1,5 +1,6 @@
 import type { BrokerConfig } from '../../metadata/config/broker-config.ts'
-import { ErrorCode, KafkaError } from '../../protocol/errors.ts'
+import { ErrorCode, type KafkaError } from '../../protocol/errors.ts'
+import { explained, invalidField } from '../../protocol/rejection.ts'
 import type { InitProducerIdRequest } from '../../protocol/schema/init-producer-id.ts'
 import { NO_TIMEOUT_MS } from './transaction.ts'
 
@@ -52,13 +53,37 @@ export function transactionTimeoutMs(
   request: InitProducerIdRequest,
 ): number {
   const { transactionalId, transactionTimeoutMs: timeoutMs, enable2Pc, keepPreparedTxn } = request
-  if (transactionalId === '') throw new KafkaError(ErrorCode.INVALID_REQUEST)
+  requireNotEmpty(transactionalId)
   if (enable2Pc && !twoPhaseCommitEnable) {
-    throw new KafkaError(ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED)
+    throw invalidField(
+      ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED,
+      'enable2Pc',
+      'false without transaction.two.phase.commit.enable',
+      true,
+    )
   }
   // Kafka 4.4 does not support this either (KIP-939).
-  if (keepPreparedTxn) throw new KafkaError(ErrorCode.UNSUPPORTED_VERSION)
+  if (keepPreparedTxn)
+    throw invalidField(ErrorCode.UNSUPPORTED_VERSION, 'keepPreparedTxn', 'false', true)
   if (enable2Pc) return NO_TIMEOUT_MS
   if (timeoutMs > 0 && timeoutMs <= maxTimeoutMs) return timeoutMs
-  throw new KafkaError(ErrorCode.INVALID_TRANSACTION_TIMEOUT)
+  throw invalidField(
+    ErrorCode.INVALID_TRANSACTION_TIMEOUT,
+    'transactionTimeoutMs',
+    `1 to ${maxTimeoutMs}`,
+    timeoutMs,
+  )
 }
+
+/** @throws KafkaError INVALID_REQUEST */
+export function requireNotEmpty(transactionalId: string | null): void {
+  if (transactionalId === '')
+    throw explained(ErrorCode.INVALID_REQUEST, 'transactionalId must not be empty')
+}
+
+/** Creates the error for a request whose transactional id has no state. */
+export const uninitializedId = (transactionalId: string): KafkaError =>
+  explained(
+    ErrorCode.INVALID_PRODUCER_ID_MAPPING,
+    `the transactional id ${transactionalId} has expired, or InitProducerId has not initialized it`,
+  )

@@ -1,10 +1,12 @@
 import type { Logger } from '../../env/logger.ts'
 import type { Clocks } from '../../env/time/clock.ts'
+import { addReason, addRejection, type Rejections } from '../../network/rejections.ts'
 import { asKafkaError } from '../../network/unexpected-error.ts'
 import type { Input } from '../../protocol/codec/index.ts'
 import { ErrorCode, KafkaError } from '../../protocol/errors.ts'
 import { transactionRecords } from '../../protocol/record-types.ts'
 import { CompressionType, NO_SEQUENCE } from '../../protocol/records/index.ts'
+import { reasonOf } from '../../protocol/rejection.ts'
 import type {
   AddOffsetsToTxnRequest,
   AddOffsetsToTxnResponse,
@@ -41,7 +43,11 @@ import { FENCE, type Producer, type ProducerIds, withProducerId } from './decisi
 import type { TopicPartitions } from './topic-partitions.ts'
 import { FIRST_EPOCH, NO_PRODUCER_EPOCH, NO_PRODUCER_ID, TV_0, TV_2 } from './transaction.ts'
 import { TransactionCleanups } from './transaction-cleanups.ts'
-import { type TransactionCoordinatorConfig, transactionTimeoutMs } from './transaction-config.ts'
+import {
+  requireNotEmpty,
+  type TransactionCoordinatorConfig,
+  transactionTimeoutMs,
+} from './transaction-config.ts'
 import {
   type DescribedTransaction,
   describeTransactionError,
@@ -53,7 +59,7 @@ import { TransactionStore } from './transaction-services.ts'
 import { type MaybeNeedsProducerId, TransactionStateMachine } from './transaction-state-machine.ts'
 
 /** Request attributes that are not in the request body. */
-export interface TransactionRequestContext {
+export interface TransactionRequestContext extends Rejections {
   readonly apiVersion: number
 }
 
@@ -166,7 +172,7 @@ export class TransactionCoordinator {
 
   /** @param request has both a producer id and an epoch, or neither */
   async initProducerId(
-    { apiVersion }: TransactionRequestContext,
+    context: TransactionRequestContext,
     request: InitProducerIdRequest,
   ): Promise<Input<typeof InitProducerIdResponse>> {
     try {
@@ -177,11 +183,7 @@ export class TransactionCoordinator {
           : await this.#initTransactional(transactionalId, request)
       return { errorCode: ErrorCode.NONE, ...producer }
     } catch (error) {
-      const errorCode = this.#errorCode(
-        error,
-        apiVersion,
-        VERSION_WITH_PRODUCER_FENCED.initProducerId,
-      )
+      const errorCode = this.#errorCode(error, context, VERSION_WITH_PRODUCER_FENCED.initProducerId)
       return { errorCode, ...NO_PRODUCER }
     }
   }
@@ -209,14 +211,12 @@ export class TransactionCoordinator {
    * @param request only existing and authorized partitions
    */
   async addPartitionsToTxn(
-    { apiVersion }: TransactionRequestContext,
+    context: TransactionRequestContext,
     request: AddPartitionsToTxnRequest,
   ): Promise<Input<typeof AddPartitionsToTxnResponse>> {
+    const { apiVersion } = context
     const transactions = transactionsToAddTo(apiVersion, request)
-    return addPartitionsResponse(
-      apiVersion,
-      await this.addToTransactions({ apiVersion }, transactions),
-    )
+    return addPartitionsResponse(apiVersion, await this.addToTransactions(context, transactions))
   }
 
   /**
@@ -225,30 +225,30 @@ export class TransactionCoordinator {
    * @returns one entry per transaction, in request order
    */
   addToTransactions(
-    { apiVersion }: TransactionRequestContext,
+    context: TransactionRequestContext,
     transactions: readonly TransactionToAddTo[],
   ): Promise<AddedToTransaction[]> {
     return Promise.all(
       transactions.map((transaction) =>
         transaction.verifyOnly
-          ? this.#verifyPartitions(transaction)
-          : this.#addPartitions(apiVersion, transaction),
+          ? this.#verifyPartitions(context, transaction)
+          : this.#addPartitions(context, transaction),
       ),
     )
   }
 
   async #addPartitions(
-    apiVersion: number,
+    context: TransactionRequestContext,
     transaction: TransactionToAddTo,
   ): Promise<AddedToTransaction> {
     const partitions = partitionsToAdd(transaction)
-    const version = apiVersion < VERSION_WITH_BATCHES ? TV_0 : TV_2
+    const version = context.apiVersion < VERSION_WITH_BATCHES ? TV_0 : TV_2
     try {
       await this.#add(transaction, partitions, version)
       return uniformResult(transaction, ErrorCode.NONE)
     } catch (error) {
       const { addPartitions } = VERSION_WITH_PRODUCER_FENCED
-      return uniformResult(transaction, this.#errorCode(error, apiVersion, addPartitions))
+      return uniformResult(transaction, this.#errorCode(error, context, addPartitions))
     }
   }
 
@@ -258,32 +258,42 @@ export class TransactionCoordinator {
     partitions: TopicPartitions,
     clientTransactionVersion: number,
   ): Promise<void> {
-    if (transactionalId === '') throw new KafkaError(ErrorCode.INVALID_REQUEST)
+    requireNotEmpty(transactionalId)
     const producer = { producerId, producerEpoch }
     return this.#run(transactionalId, (machine) =>
       machine.addPartitions(transactionalId, producer, partitions, clientTransactionVersion),
     )
   }
 
-  async #verifyPartitions(transaction: TransactionToAddTo): Promise<AddedToTransaction> {
+  async #verifyPartitions(
+    context: Rejections,
+    transaction: TransactionToAddTo,
+  ): Promise<AddedToTransaction> {
     const { transactionalId } = transaction
     try {
-      if (transactionalId === '') throw new KafkaError(ErrorCode.INVALID_REQUEST)
+      requireNotEmpty(transactionalId)
       const writable = await this.#read(transactionalId, (queries) =>
         queries.writablePartitions(transactionalId, transaction),
       )
       return perPartitionResult(transaction, (topic, partition) =>
-        writable.has(topic, partition) ? ErrorCode.NONE : ErrorCode.TRANSACTION_ABORTABLE,
+        writable.has(topic, partition)
+          ? ErrorCode.NONE
+          : addReason(
+              context,
+              ErrorCode.TRANSACTION_ABORTABLE,
+              { kind: 'partition-not-in-transaction' },
+              { topic, partition },
+            ),
       )
     } catch (error) {
-      const { code } = this.#responseError(error)
+      const { code } = this.#reject(context, error, transactionalId)
       return perPartitionResult(transaction, () => code)
     }
   }
 
   /** @param offsets the `__consumer_offsets` partition of the request's group */
   async addOffsetsToTxn(
-    { apiVersion }: TransactionRequestContext,
+    context: TransactionRequestContext,
     request: AddOffsetsToTxnRequest,
     offsets: TopicPartitions,
   ): Promise<Input<typeof AddOffsetsToTxnResponse>> {
@@ -291,20 +301,20 @@ export class TransactionCoordinator {
       await this.#add(request, offsets, TV_0)
       return { errorCode: ErrorCode.NONE }
     } catch (error) {
-      const errorCode = this.#errorCode(error, apiVersion, VERSION_WITH_PRODUCER_FENCED.addOffsets)
+      const errorCode = this.#errorCode(error, context, VERSION_WITH_PRODUCER_FENCED.addOffsets)
       return { errorCode }
     }
   }
 
   /** Responds once the prepare record is committed. The markers are written afterwards. */
   async endTxn(
-    { apiVersion }: TransactionRequestContext,
+    context: TransactionRequestContext,
     request: EndTxnRequest,
   ): Promise<Input<typeof EndTxnResponse>> {
     const { transactionalId, committed } = request
-    const bumpsEpoch = apiVersion >= VERSION_WITH_EPOCH_BUMP
+    const bumpsEpoch = context.apiVersion >= VERSION_WITH_EPOCH_BUMP
     try {
-      if (transactionalId === '') throw new KafkaError(ErrorCode.INVALID_REQUEST)
+      requireNotEmpty(transactionalId)
       const producer = await this.#runWithProducerId(transactionalId, (machine, newProducerId) => {
         const version = bumpsEpoch ? TV_2 : TV_0
         return machine.endTransaction(transactionalId, request, committed, version, newProducerId)
@@ -312,7 +322,7 @@ export class TransactionCoordinator {
       const result = { errorCode: ErrorCode.NONE }
       return bumpsEpoch ? { ...result, ...producer } : result
     } catch (error) {
-      const errorCode = this.#errorCode(error, apiVersion, VERSION_WITH_PRODUCER_FENCED.endTxn)
+      const errorCode = this.#errorCode(error, context, VERSION_WITH_PRODUCER_FENCED.endTxn)
       return { errorCode }
     }
   }
@@ -329,6 +339,7 @@ export class TransactionCoordinator {
   /** Lists this node's transactions. Returns COORDINATOR_LOAD_IN_PROGRESS while any are loading. */
   async listTransactions(
     request: ListTransactionsRequest,
+    context: Rejections = {},
   ): Promise<Input<typeof ListTransactionsResponse>> {
     try {
       const filter = transactionFilter(request)
@@ -339,23 +350,28 @@ export class TransactionCoordinator {
         transactionStates: lists.flat(),
       }
     } catch (error) {
-      const { code } = this.#responseError(error)
+      const { code } = this.#reject(context, error)
       return { errorCode: code, unknownStateFilters: [], transactionStates: [] }
     }
   }
 
   /** @returns one entry per transactional id, in request order */
-  describeTransactions(transactionalIds: readonly string[]): Promise<DescribedTransaction[]> {
-    return Promise.all(transactionalIds.map((each) => this.#describe(each)))
+  describeTransactions(
+    transactionalIds: readonly string[],
+    context: Rejections = {},
+  ): Promise<DescribedTransaction[]> {
+    return Promise.all(transactionalIds.map((each) => this.#describe(context, each)))
   }
 
-  async #describe(transactionalId: string): Promise<DescribedTransaction> {
-    if (transactionalId === '')
-      return describeTransactionError(transactionalId, ErrorCode.INVALID_REQUEST)
+  async #describe(context: Rejections, transactionalId: string): Promise<DescribedTransaction> {
     try {
+      requireNotEmpty(transactionalId)
       return await this.#read(transactionalId, (queries) => queries.describe(transactionalId))
     } catch (error) {
-      return describeTransactionError(transactionalId, this.#responseError(error).code)
+      return describeTransactionError(
+        transactionalId,
+        this.#reject(context, error, transactionalId).code,
+      )
     }
   }
 
@@ -385,10 +401,26 @@ export class TransactionCoordinator {
   }
 
   /** @param versionWithFenced earlier versions get INVALID_PRODUCER_EPOCH for PRODUCER_FENCED */
-  #errorCode(error: unknown, apiVersion: number, versionWithFenced: number): ErrorCode {
-    const { code } = this.#responseError(error)
-    const isUnsupported = code === ErrorCode.PRODUCER_FENCED && apiVersion < versionWithFenced
-    return isUnsupported ? ErrorCode.INVALID_PRODUCER_EPOCH : code
+  #errorCode(
+    cause: unknown,
+    context: TransactionRequestContext,
+    versionWithFenced: number,
+  ): ErrorCode {
+    const error = this.#responseError(cause)
+    const isUnsupported =
+      error.code === ErrorCode.PRODUCER_FENCED && context.apiVersion < versionWithFenced
+    return addReason(
+      context,
+      isUnsupported ? ErrorCode.INVALID_PRODUCER_EPOCH : error.code,
+      reasonOf(error),
+    )
+  }
+
+  /** Converts an exception to the error for the client, and records it. */
+  #reject(context: Rejections, cause: unknown, key?: string): KafkaError {
+    const error = this.#responseError(cause)
+    addRejection(context, error, { key })
+    return error
   }
 
   #responseError(error: unknown): KafkaError {

@@ -1,8 +1,9 @@
 import type { RE2JS } from 're2js'
 import type { Clock } from '../../env/time/clock.ts'
 import type { Input } from '../../protocol/codec/index.ts'
-import { ErrorCode, KafkaError } from '../../protocol/errors.ts'
+import { ErrorCode } from '../../protocol/errors.ts'
 import { compileRe2 } from '../../protocol/java/re2.ts'
+import { explained } from '../../protocol/rejection.ts'
 import type { DescribeTransactionsResponse } from '../../protocol/schema/describe-transactions.ts'
 import type {
   ListTransactionsRequest,
@@ -12,6 +13,7 @@ import { type Producer, requireWritable } from './decisions.ts'
 import type { MarkerSender } from './marker-sender.ts'
 import type { TopicPartitions } from './topic-partitions.ts'
 import type { Transaction } from './transaction.ts'
+import { uninitializedId } from './transaction-config.ts'
 import { transactionStateName, transactionStateOf } from './transaction-state.ts'
 
 export type DescribedTransaction = Input<
@@ -53,7 +55,7 @@ function compile(pattern: string): RE2JS {
   try {
     return compileRe2(pattern)
   } catch (error) {
-    throw new KafkaError(ErrorCode.INVALID_REGULAR_EXPRESSION, undefined, { cause: error })
+    throw explained(ErrorCode.INVALID_REGULAR_EXPRESSION, (error as Error).message)
   }
 }
 
@@ -77,7 +79,7 @@ export class TransactionQueries {
    */
   writablePartitions(transactionalId: string, producer: Producer): TopicPartitions {
     const transaction = this.transactions.get(transactionalId)
-    if (transaction === undefined) throw new KafkaError(ErrorCode.INVALID_PRODUCER_ID_MAPPING)
+    if (transaction === undefined) throw uninitializedId(transactionalId)
     requireWritable(transaction, producer)
     return transaction.partitions
   }

@@ -1,7 +1,6 @@
 import type { Logger } from '../../env/logger.ts'
 import type { Clock, Clocks } from '../../env/time/clock.ts'
 import type { Input } from '../../protocol/codec/index.ts'
-import { ErrorCode, KafkaError } from '../../protocol/errors.ts'
 import type {
   WriteTxnMarkersRequest,
   WriteTxnMarkersResponse,
@@ -9,6 +8,7 @@ import type {
 import type { StateMachineContext } from '../runtime/state-machine.ts'
 import { NO_TIMEOUT_MS, type Transaction } from './transaction.ts'
 import type { TransactionCoordinatorConfig } from './transaction-config.ts'
+import { uninitializedId } from './transaction-config.ts'
 import { TransactionState } from './transaction-state.ts'
 
 /** The dependencies of the operations on one partition's transactions. */
@@ -62,7 +62,7 @@ export class TransactionStore {
   require(transactionalId: string): Transaction {
     const transaction = this.#transactions.get(transactionalId)
     if (transaction !== undefined) return transaction
-    throw new KafkaError(ErrorCode.INVALID_PRODUCER_ID_MAPPING)
+    throw uninitializedId(transactionalId)
   }
 
   set(transaction: Transaction): void {

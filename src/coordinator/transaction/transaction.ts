@@ -1,4 +1,5 @@
-import { ErrorCode, KafkaError } from '../../protocol/errors.ts'
+import { ErrorCode } from '../../protocol/errors.ts'
+import { explained } from '../../protocol/rejection.ts'
 import {
   TransactionLogKey,
   type TransactionLogValue,
@@ -96,7 +97,10 @@ export function transactionRecord(
   const { previousProducerId, nextProducerId, clientTransactionVersion } = transaction
   const version = transactionVersion === TV_0 ? 0 : 1
   if (version === 0 && clientTransactionVersion > TV_0) {
-    throw new KafkaError(ErrorCode.UNSUPPORTED_VERSION)
+    throw explained(
+      ErrorCode.UNSUPPORTED_VERSION,
+      'this version of the request needs transaction.version 2, but it is 0',
+    )
   }
   const isEmpty = transaction.state === TransactionState.EMPTY
   const value = {

@@ -1,4 +1,5 @@
-import { ErrorCode, KafkaError } from '../../protocol/errors.ts'
+import { ErrorCode, type KafkaError } from '../../protocol/errors.ts'
+import { explained, withCode } from '../../protocol/rejection.ts'
 import { invariant } from '../../util/invariant.ts'
 import { TopicPartitions } from './topic-partitions.ts'
 import {
@@ -33,16 +34,20 @@ export function nextEpoch(
 ): Transaction {
   if (isEpochExhausted(from.producerEpoch)) {
     // Kafka does not expect a stale epoch from a producer whose epochs are exhausted.
-    throw new KafkaError(ErrorCode.UNKNOWN_SERVER_ERROR)
+    throw withCode(
+      wrongEpoch(from, expectedEpoch ?? NO_PRODUCER_EPOCH),
+      ErrorCode.UNKNOWN_SERVER_ERROR,
+    )
   }
   return initialized(from, timeoutMs, nowMs, epochs(from, expectedEpoch))
 }
 
 /** @throws KafkaError PRODUCER_FENCED */
 function epochs(
-  { producerEpoch, lastProducerEpoch }: Transaction,
+  from: Transaction,
   expectedEpoch: number | undefined,
 ): Pick<Transaction, 'producerEpoch' | 'lastProducerEpoch'> {
+  const { producerEpoch, lastProducerEpoch } = from
   const bumped = producerEpoch + 1
   if (expectedEpoch === undefined) {
     return { producerEpoch: bumped, lastProducerEpoch: NO_PRODUCER_EPOCH }
@@ -52,8 +57,15 @@ function epochs(
   }
   // A retry of the request that caused the last bump.
   if (expectedEpoch === lastProducerEpoch) return { producerEpoch, lastProducerEpoch }
-  throw new KafkaError(ErrorCode.PRODUCER_FENCED)
+  throw wrongEpoch(from, expectedEpoch)
 }
+
+/** Creates the error for a request with another epoch than the current one. */
+export const wrongEpoch = ({ producerEpoch }: Transaction, received: number): KafkaError =>
+  explained(
+    ErrorCode.PRODUCER_FENCED,
+    `expected producer epoch ${producerEpoch}, but received ${received}`,
+  )
 
 /** Initializes the producer with a new producer id. */
 export function nextProducer(

@@ -4,15 +4,20 @@ import {
   PatternType,
   WILDCARD_RESOURCE,
 } from '../../metadata/acl-index.ts'
+import { addReason } from '../../network/rejections.ts'
 import { ErrorCode, KafkaError } from '../../protocol/errors.ts'
+import type { RejectionReason } from '../../protocol/rejection.ts'
 import {
   AclOperation,
   type Authorizer,
+  DENIAL_ERRORS,
+  type Permission,
   type Purpose,
-  type ResourceType,
+  ResourceType,
   type Subject,
   THIS_NODE,
 } from '../authorizer.ts'
+import { aclName } from './acl-codes.ts'
 import type { AuthorizerSettings } from './authorizer-settings.ts'
 import type { Denial } from './denial-log.ts'
 import { javaAddress } from './java-address.ts'
@@ -52,6 +57,7 @@ export class StandardAuthorizer implements Authorizer {
     const acl = decision === false ? undefined : decision
     const isLogged = purpose === 'required' || purpose === 'optional-logged'
     if (isLogged) this.options.onDenial({ subject, operation, type, resourceName, acl })
+    if (purpose === 'required') addDenial(subject, { operation, type, resourceName })
     return false
   }
 
@@ -104,6 +110,18 @@ export class StandardAuthorizer implements Authorizer {
     // Kafka's AuthorizerNotReadyException has no error code of its own.
     throw new KafkaError(ErrorCode.UNKNOWN_SERVER_ERROR)
   }
+}
+
+/** Records a missing permission as the reason of a request's error. */
+export function addDenial(subject: Subject, { operation, type, resourceName }: Permission): void {
+  const reason: RejectionReason = {
+    kind: 'not-authorized',
+    principal: subject.principal,
+    operation: aclName('operation', operation),
+    resource: `${aclName('resourceType', type)} ${resourceName}`,
+  }
+  const part = type === ResourceType.TOPIC ? { topic: resourceName } : { key: resourceName }
+  addReason(subject, DENIAL_ERRORS[type], reason, part)
 }
 
 /** Wire codes of Kafka's `AclPermissionType`. */

@@ -1,7 +1,8 @@
 import { DiskError } from '../../env/disk/disk.ts'
 import { runInSlices } from '../../env/time/scheduler.ts'
-import { ErrorCode, KafkaError } from '../../protocol/errors.ts'
+import { ErrorCode } from '../../protocol/errors.ts'
 import type { RecordRegion } from '../../protocol/records/record-region.ts'
+import { RejectionError } from '../../protocol/rejection.ts'
 import { isPromise } from '../../util/is-promise.ts'
 import { readRegion } from '../segment/region-reader.ts'
 import type { LogSegment } from '../segment/segment.ts'
@@ -68,8 +69,9 @@ export class LogReader {
     const { offset } = read
     availability.requireOnline()
     if (offset < offsets.start || offset > offsets.end) {
-      throw new KafkaError(
+      throw new RejectionError(
         ErrorCode.OFFSET_OUT_OF_RANGE,
+        { kind: 'offset-out-of-range', offset, startOffset: offsets.start, endOffset: offsets.end },
         `Offset ${offset} is outside the log's range of ${offsets.start} to ${offsets.end}`,
       )
     }

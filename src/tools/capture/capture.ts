@@ -204,6 +204,10 @@ export class Capture {
         if (kind === 'response') this.#incompleteResponse(of(peer), bytes, length)
         else this.#end(this.#addUnframed(of(peer), bytes, length, true), 'closed')
       },
+      rejected: (peer, correlationId, reasons) => {
+        const exchange = of(peer).pending(correlationId)
+        if (exchange !== undefined) exchange.reasons = reasons
+      },
       refused: (peer, reason, bytes, code) => this.#refused(of(peer), reason, bytes, code),
       closed: (peer) => {
         of(peer).connection.isClosed = true

@@ -113,6 +113,11 @@ export class Conversation {
     return { exchange: exchangeOf(request), diagnosis }
   }
 
+  /** Returns the latest pending request with a correlation id. */
+  pending(id: number): StoredExchange | undefined {
+    return this.#pending.findLast(({ correlationId }) => correlationId === id)?.exchange?.deref()
+  }
+
   /** The oldest pending request. */
   get oldest(): StoredExchange | undefined {
     return this.#pending[0]?.exchange?.deref()

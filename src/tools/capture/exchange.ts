@@ -1,4 +1,5 @@
 import type { RefusalCode } from '../../network/refusal-code.ts'
+import type { ReportedReason } from '../../network/rejections.ts'
 import type { ApiName } from '../../protocol/api-keys.ts'
 import type { ErrorName } from '../../protocol/errors.ts'
 import type { FrameDiagnosis } from '../../protocol/mistakes/mistake.ts'
@@ -72,6 +73,8 @@ export interface Exchange {
   /** The reason, if this request caused the connection to be closed. */
   readonly refusal: string | undefined
   readonly refusalCode?: RefusalCode | undefined
+  /** The reasons that a broker in this process has recorded. */
+  readonly reasons?: readonly ReportedReason[] | undefined
   /** Computed on demand, with a rate limit on the search for mistakes. */
   readonly malformed: Malformed
   /** Completes a search that the rate limit has ended. */

@@ -6,14 +6,19 @@ import type { ShareFetchRequest, ShareFetchResponse } from '../../protocol/schem
 type Body = Readonly<Record<string, unknown>>
 type Rule = (request: Body, response: Body) => boolean
 
-/** Errors that are part of normal operation. */
-export const ROUTINE_ERRORS: readonly string[] = [
-  'MEMBER_ID_REQUIRED',
-  'REBALANCE_IN_PROGRESS',
+/** The errors after which a client opens a new session. */
+export const SESSION_ERRORS: readonly string[] = [
   'FETCH_SESSION_ID_NOT_FOUND',
   'INVALID_FETCH_SESSION_EPOCH',
   'SHARE_SESSION_NOT_FOUND',
   'INVALID_SHARE_SESSION_EPOCH',
+]
+
+/** Errors that are part of normal operation. */
+export const ROUTINE_ERRORS: readonly string[] = [
+  'MEMBER_ID_REQUIRED',
+  'REBALANCE_IN_PROGRESS',
+  ...SESSION_ERRORS,
 ]
 
 /** Whether an error is a normal step of a client's exchange with the broker. */

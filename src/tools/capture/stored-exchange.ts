@@ -1,4 +1,5 @@
 import type { RefusalCode } from '../../network/refusal-code.ts'
+import type { ReportedReason } from '../../network/rejections.ts'
 import type { ApiName } from '../../protocol/api-keys.ts'
 import { type Api, apis } from '../../protocol/apis.ts'
 import { decodeRequestHeader, type RequestHeader } from '../../protocol/codec/headers.ts'
@@ -26,6 +27,7 @@ export class StoredExchange implements Exchange {
   closedMs: number | undefined
   refusal: string | undefined
   refusalCode: RefusalCode | undefined
+  reasons: readonly ReportedReason[] | undefined
   revision = 0
   /** By frame: null if it is valid, and undefined until it has been analyzed. */
   readonly diagnoses: { [side in Side]?: FrameDiagnosis | null | undefined } = {}

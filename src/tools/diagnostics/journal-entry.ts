@@ -19,6 +19,8 @@ export interface JournalReason {
   /** Such as `wrong-sequence`. */
   readonly kind: string
   readonly message: string
+  /** Omitted for a request that succeeds here, but loses data on Apache Kafka. */
+  readonly error?: JournalError | undefined
   /** Omitted if the whole request was rejected. */
   readonly topic?: string | undefined
   readonly partition?: number | undefined

@@ -15,10 +15,10 @@ import type {
   RequestInterceptor,
   SentResponse,
 } from '../../network/interceptor.ts'
+import { reportedReasons } from '../../network/rejections.ts'
 import { ApiKey, apiName } from '../../protocol/api-keys.ts'
 import { SIZE_BYTES } from '../../protocol/big-endian.ts'
 import { nameMatcher, type OnPatternTimeout } from '../../protocol/name-matcher.ts'
-import { describeReason } from '../../protocol/rejection.ts'
 import type { FetchRequest, FetchResponse } from '../../protocol/schema/fetch.ts'
 import { isPromise } from '../../util/is-promise.ts'
 import { RequestBuffer } from '../capture/request-buffer.ts'
@@ -322,9 +322,7 @@ export class RequestJournal implements Journal, RequestInterceptor {
   responded({ context, handler }: Exchange, { response: sent, frame }: SentResponse): void {
     const entry = this.#inFlight.get(context)
     if (entry === undefined) return
-    const reasons = context.rejections?.flatMap(({ reason, topic, partition }) =>
-      reason ? { kind: reason.kind, message: describeReason(reason), topic, partition } : [],
-    )
+    const reasons = context.rejections && reportedReasons(context)
     if (reasons?.length) entry.reasons = reasons
     if (sent === NO_RESPONSE) this.#end(entry, 'unanswered')
     else if (sent === CLOSE_CONNECTION) this.#end(entry, 'disconnected')

@@ -130,6 +130,12 @@ export const PRODUCER_CASES: Cases = {
       await stage.produce({}, config)
     }
   },
+  'repeated-partition': async (stage) => {
+    const fixture = await Fixture.start(stage.t, OPTIONS)
+    stage.use(fixture.broker)
+    await fixture.client().produce({ orders: [0, 0] })
+    return () => fixture.client().produce({ orders: [0] })
+  },
   'producer-fenced': async (stage) => {
     await stage.start()
     const older = await stage.producer({ transactionalId: 'shop' })

@@ -62,6 +62,7 @@ for (const [rule, cases] of Object.entries(CASES)) {
       await applyRemedy(problem)
       if (isAnonymous) t.match((await stage.find(rule)).findings[0]!.text, /ends 10 minutes after/)
       else if (rule === 'discarded-write') await requireNoFurtherLoss(stage, problem)
+      else if (rule === 'repeated-partition') t.match(problem.remedy, /ends 10 minutes after/)
       else await stage.recovered()
     })
   }

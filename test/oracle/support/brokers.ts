@@ -1,6 +1,7 @@
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import type { RunningBroker } from '../../../src/index.ts'
 import {
   bootstrapLevels,
   defaultVersion,
@@ -25,7 +26,13 @@ export type ScriptRunner = (script: Script) => Promise<Exchange[]>
 const CONFIG = { 'group.initial.rebalance.delay.ms': '0' }
 
 /** Runs a script against an in-process, in-memory samsa. */
-export const samsa: ScriptRunner = async (script) => {
+export const samsa: ScriptRunner = (script) => runOnSamsa(script, () => {})
+
+/** @param onStart receives the broker before the script runs */
+export async function runOnSamsa(
+  script: Script,
+  onStart: (broker: RunningBroker) => void,
+): Promise<Exchange[]> {
   // Import lazily, so that the other brokers can be used while samsa is broken.
   const { startWithKafkaDefaults } = await import('../../support/kafka-defaults.ts')
   const controller = script.isForController ? await withController() : undefined
@@ -34,6 +41,7 @@ export const samsa: ScriptRunner = async (script) => {
   if (directory) await format(directory, script.formattedFor)
   const broker = await startWithKafkaDefaults({ config, ...(directory && { directory }) })
   try {
+    onStart(broker)
     return await runScript(script, controller?.address ?? broker.bootstrapServers)
   } finally {
     await broker.close()

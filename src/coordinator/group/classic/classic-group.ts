@@ -1,6 +1,7 @@
 import { DecodeError, decode } from '../../../protocol/codec/index.ts'
-import { ErrorCode, KafkaError } from '../../../protocol/errors.ts'
+import { ErrorCode } from '../../../protocol/errors.ts'
 import { bucketsOfGrownMap, inHashOrder, javaHashCode } from '../../../protocol/java/hash.ts'
+import { explained, invalidField } from '../../../protocol/rejection.ts'
 import { ConsumerProtocolSubscription } from '../../../protocol/schema/consumer-protocol.ts'
 import type { GroupMetadataValue } from '../../../protocol/schema/group-records.ts'
 import { ClassicMember, type MemberProtocol } from './classic-member.ts'
@@ -266,12 +267,35 @@ export class ClassicGroup {
   requireMember(memberId: string, groupInstanceId: string | null): ClassicMember {
     if (groupInstanceId !== null) {
       const current = this.#staticMembers.get(groupInstanceId)
-      if (current === undefined) throw new KafkaError(ErrorCode.UNKNOWN_MEMBER_ID)
-      if (current !== memberId) throw new KafkaError(ErrorCode.FENCED_INSTANCE_ID)
+      if (current === undefined) {
+        const expected = `null or that of a member of group ${this.groupId}`
+        throw invalidField(
+          ErrorCode.UNKNOWN_MEMBER_ID,
+          'groupInstanceId',
+          expected,
+          groupInstanceId,
+        )
+      }
+      if (current !== memberId) {
+        const description = `the instance id ${groupInstanceId} belongs to member ${current}, not to ${memberId}`
+        throw explained(ErrorCode.FENCED_INSTANCE_ID, description)
+      }
     }
     const member = this.#members.get(memberId)
-    if (member === undefined) throw new KafkaError(ErrorCode.UNKNOWN_MEMBER_ID)
-    return member
+    if (member !== undefined) return member
+    throw explained(
+      ErrorCode.UNKNOWN_MEMBER_ID,
+      `group ${this.groupId} has no member "${memberId}"`,
+    )
+  }
+
+  /** @throws KafkaError ILLEGAL_GENERATION */
+  requireGeneration(generationId: number): void {
+    if (generationId === this.generationId) return
+    throw explained(
+      ErrorCode.ILLEGAL_GENERATION,
+      `expected generation ${this.generationId}, but received ${generationId}`,
+    )
   }
 
   #findSubscribedTopics(): ReadonlySet<string> | undefined {

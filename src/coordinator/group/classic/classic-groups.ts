@@ -1,4 +1,4 @@
-import { ErrorCode, KafkaError } from '../../../protocol/errors.ts'
+import { ErrorCode, type KafkaError } from '../../../protocol/errors.ts'
 import type { HeartbeatRequest } from '../../../protocol/schema/heartbeat.ts'
 import { EMPTY_OUTCOME, type Outcome } from '../../runtime/state-machine.ts'
 import type { GroupServices } from '../group-services.ts'
@@ -32,11 +32,9 @@ export class ClassicGroups {
   /** @throws KafkaError UNKNOWN_MEMBER_ID, FENCED_INSTANCE_ID, ILLEGAL_GENERATION */
   heartbeat(request: HeartbeatRequest): Outcome<ErrorCode> {
     const group = this.services.groups.get(request.groupId)
-    if (group === undefined) throw new KafkaError(ErrorCode.UNKNOWN_MEMBER_ID)
+    if (group === undefined) throw this.services.groups.notClassic(request.groupId)
     const member = group.requireMember(request.memberId, request.groupInstanceId)
-    if (request.generationId !== group.generationId) {
-      throw new KafkaError(ErrorCode.ILLEGAL_GENERATION)
-    }
+    group.requireGeneration(request.generationId)
     this.#sessions.restart(group, member)
     return {
       records: [],

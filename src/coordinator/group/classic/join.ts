@@ -1,6 +1,15 @@
 import type { Random } from '../../../env/random.ts'
 import { failureFields } from '../../../network/failure-fields.ts'
+import { addRejection, type Rejections } from '../../../network/rejections.ts'
 import { ErrorCode, KafkaError } from '../../../protocol/errors.ts'
+import {
+  explained,
+  fieldReason,
+  invalidField,
+  otherReason,
+  RejectionError,
+  type RejectionReason,
+} from '../../../protocol/rejection.ts'
 import type { JoinGroupRequest } from '../../../protocol/schema/join-group.ts'
 import { asResponseError } from '../../response-error.ts'
 import type { CoordinatorRecord } from '../../runtime/record.ts'
@@ -23,6 +32,7 @@ export const MAX_PENDING_MEMBERS = 10_000
 
 /** A JoinGroup request, normalized across versions. */
 export interface JoinParams {
+  readonly context: Rejections
   readonly apiVersion: number
   readonly group: ClassicGroup
   readonly memberId: string
@@ -56,12 +66,16 @@ export class JoinGroup {
     const { groupId, memberId } = request
     const replaced = groups.consumer.get(groupId) ?? groups.streams.get(groupId)
     if (groups.share.has(groupId) || replaced?.isEmpty === false) {
-      return reject(ErrorCode.INCONSISTENT_GROUP_PROTOCOL)
+      const type = groups.share.has(groupId) ? 'share' : 'streams'
+      return reject(
+        context,
+        explained(ErrorCode.INCONSISTENT_GROUP_PROTOCOL, `${groupId} is a ${type} group`),
+      )
     }
     const known = groups.get(groupId)
     if (known !== undefined) return this.#join(toJoinParams(context, request, known))
     // The member id belongs to a group that no longer exists.
-    if (memberId !== UNKNOWN_MEMBER_ID) return reject(ErrorCode.UNKNOWN_MEMBER_ID, memberId)
+    if (memberId !== UNKNOWN_MEMBER_ID) return reject(context, groups.notClassic(groupId), memberId)
     const group = groups.create(groupId, clocks.logical.now())
     const outcome = this.#join(toJoinParams(context, request, group))
     // The new group replaces an empty group of another type.
@@ -74,17 +88,20 @@ export class JoinGroup {
       records: [...tombstones, newGroupRecord(group)],
       response: outcome.response,
       completed: (error) => {
-        if (error !== null) this.#discard(group, error)
+        if (error === null) return
+        addRejection(context, asResponseError(error))
+        this.#discard(group, error)
       },
     }
   }
 
   #join(params: JoinParams): Outcome<JoinResponse> {
-    const { group, memberId } = params
+    const { context, group, memberId } = params
     if (!this.#acceptsMember(params)) {
       group.remove(memberId)
       this.sessions.cancel(group, memberId)
-      const rejection = reject(ErrorCode.GROUP_MAX_SIZE_REACHED)
+      const description = `the group has reached group.max.size (${this.services.config.groupMaxSize})`
+      const rejection = reject(context, explained(ErrorCode.GROUP_MAX_SIZE_REACHED, description))
       // The other members may have been waiting only for this one.
       return { ...rejection, records: this.rebalance.maybeCompleteJoin(group) }
     }
@@ -99,7 +116,12 @@ export class JoinGroup {
           protocolType,
           protocols,
         })
-      return reject(ErrorCode.INCONSISTENT_GROUP_PROTOCOL, memberId)
+      const reason = protocolConflict(params, protocols ?? [])
+      return reject(
+        context,
+        new RejectionError(ErrorCode.INCONSISTENT_GROUP_PROTOCOL, reason),
+        memberId,
+      )
     }
     return memberId === UNKNOWN_MEMBER_ID ? this.#joinNew(params) : this.#joinKnown(params)
   }
@@ -128,22 +150,27 @@ export class JoinGroup {
     }
     if (apiVersion < VERSION_WITH_REQUIRED_MEMBER_ID) return this.#add(params, memberId)
     if (group.pendingJoins.size >= MAX_PENDING_MEMBERS) {
-      return reject(ErrorCode.GROUP_MAX_SIZE_REACHED)
+      const description = `${MAX_PENDING_MEMBERS} members have not yet rejoined with their ids`
+      return reject(params.context, explained(ErrorCode.GROUP_MAX_SIZE_REACHED, description))
     }
     group.pendingJoins.add(memberId)
     this.sessions.startPending(group, memberId, params.sessionTimeoutMs)
-    return reject(ErrorCode.MEMBER_ID_REQUIRED, memberId)
+    return respond(joinError(ErrorCode.MEMBER_ID_REQUIRED, memberId))
   }
 
   #joinKnown(params: JoinParams): Outcome<JoinResponse> {
-    const { group, memberId, groupInstanceId, protocols, reason } = params
+    const { context, group, memberId, groupInstanceId, protocols, reason } = params
     if (group.pendingJoins.has(memberId)) {
       if (groupInstanceId === null) return this.#add(params, memberId)
       // Only dynamic members can be pending. Kafka throws here, and sends no message.
-      return reject(ErrorCode.UNKNOWN_SERVER_ERROR)
+      const expected = 'null, as in the request that returned the member id'
+      return reject(
+        context,
+        invalidField(ErrorCode.UNKNOWN_SERVER_ERROR, 'groupInstanceId', expected, groupInstanceId),
+      )
     }
     const member = memberOrError(group, memberId, groupInstanceId)
-    if (!(member instanceof ClassicMember)) return reject(member, memberId)
+    if (!(member instanceof ClassicMember)) return reject(context, member, memberId)
     switch (group.state) {
       case 'PreparingRebalance':
         return this.#rejoin(params, member, `member ${memberId} rejoined; ${reason}`)
@@ -161,7 +188,7 @@ export class JoinGroup {
         }
         return respond({ ...joinResponse(group, memberId), members: [] })
       default:
-        return reject(ErrorCode.UNKNOWN_MEMBER_ID, memberId)
+        return respond(joinError(ErrorCode.UNKNOWN_MEMBER_ID, memberId))
     }
   }
 
@@ -209,21 +236,23 @@ function memberOrError(
   group: ClassicGroup,
   memberId: string,
   groupInstanceId: string | null,
-): ClassicMember | ErrorCode {
+): ClassicMember | KafkaError {
   try {
     return group.requireMember(memberId, groupInstanceId)
   } catch (error) {
-    if (error instanceof KafkaError) return error.code
+    if (error instanceof KafkaError) return error
     throw error
   }
 }
 
 function toJoinParams(
-  { apiVersion, clientId, clientAddress }: GroupRequestContext,
+  context: GroupRequestContext,
   request: JoinGroupRequest,
   group: ClassicGroup,
 ): JoinParams {
+  const { apiVersion, clientId, clientAddress } = context
   return {
+    context,
     apiVersion,
     group,
     memberId: request.memberId,
@@ -247,8 +276,28 @@ function respond(response: JoinResponse): Outcome<JoinResponse> {
   return { records: [], response }
 }
 
-function reject(errorCode: ErrorCode, memberId = UNKNOWN_MEMBER_ID): Outcome<JoinResponse> {
-  return respond(joinError(errorCode, memberId))
+function reject(
+  context: Rejections,
+  error: KafkaError,
+  memberId = UNKNOWN_MEMBER_ID,
+): Outcome<JoinResponse> {
+  addRejection(context, error)
+  return respond(joinError(error.code, memberId))
+}
+
+/** @param common the protocols that all members of the group support */
+function protocolConflict(
+  { group, protocolType, protocols }: JoinParams,
+  common: readonly MemberProtocol[],
+): RejectionReason {
+  if (protocolType === '' || protocols.length === 0) return { kind: 'empty-protocol' }
+  if (protocolType !== group.protocolType) {
+    return fieldReason('protocolType', `"${group.protocolType}"`, protocolType)
+  }
+  const namesOf = (all: readonly MemberProtocol[]): string => all.map(({ name }) => name).join(', ')
+  return otherReason(
+    `the members support ${namesOf(common)}, but the request has ${namesOf(protocols)}`,
+  )
 }
 
 /** The first JoinGroup version that can tell the leader to skip the assignment (KIP-814). */

@@ -1,5 +1,7 @@
+import { addReason, addRejection, type Rejections } from '../../../network/rejections.ts'
 import type { Input } from '../../../protocol/codec/index.ts'
 import { ErrorCode, KafkaError } from '../../../protocol/errors.ts'
+import { fieldReason } from '../../../protocol/rejection.ts'
 import type { LeaveGroupRequest, LeaveGroupResponse } from '../../../protocol/schema/leave-group.ts'
 import type { CoordinatorRecord } from '../../runtime/record.ts'
 import type { Outcome } from '../../runtime/state-machine.ts'
@@ -25,13 +27,17 @@ export class LeaveGroup {
   }
 
   /** @throws KafkaError UNKNOWN_MEMBER_ID if the group does not exist */
-  run(groupId: string, members: readonly MemberIdentity[]): Outcome<LeaveResponse> {
+  run(
+    context: Rejections,
+    groupId: string,
+    members: readonly MemberIdentity[],
+  ): Outcome<LeaveResponse> {
     const group = this.services.groups.get(groupId)
-    if (group === undefined) throw new KafkaError(ErrorCode.UNKNOWN_MEMBER_ID)
+    if (group === undefined) throw this.services.groups.notClassic(groupId)
     const results = members.map((leaving) => ({
       memberId: leaving.memberId,
       groupInstanceId: leaving.groupInstanceId,
-      errorCode: this.#remove(group, leaving),
+      errorCode: this.#remove(context, group, leaving),
     }))
     const left = results.filter(({ errorCode }) => errorCode === ErrorCode.NONE)
     const ids = left.map(({ memberId, groupInstanceId }) => memberId || groupInstanceId)
@@ -45,13 +51,20 @@ export class LeaveGroup {
     return group.state === 'Empty' ? [] : this.rebalance.prepareOrCompleteJoin(group, reason)
   }
 
-  #remove(group: ClassicGroup, leaving: MemberIdentity): ErrorCode {
+  #remove(context: Rejections, group: ClassicGroup, leaving: MemberIdentity): ErrorCode {
     const { groupInstanceId } = leaving
     let { memberId } = leaving
     if (memberId === UNKNOWN_MEMBER_ID) {
       // An admin client removes a static member by its instance id, which is stable.
       const current = groupInstanceId === null ? undefined : group.staticMemberId(groupInstanceId)
-      if (current === undefined) return ErrorCode.UNKNOWN_MEMBER_ID
+      if (current === undefined) {
+        const reason = fieldReason(
+          'groupInstanceId',
+          'that of a member if memberId is empty',
+          groupInstanceId,
+        )
+        return addReason(context, ErrorCode.UNKNOWN_MEMBER_ID, reason)
+      }
       memberId = current
     } else if (group.pendingJoins.has(memberId)) {
       group.remove(memberId)
@@ -62,8 +75,9 @@ export class LeaveGroup {
       this.rebalance.removeMember(group, group.requireMember(memberId, groupInstanceId))
       return ErrorCode.NONE
     } catch (error) {
-      if (error instanceof KafkaError) return error.code
-      throw error
+      if (!(error instanceof KafkaError)) throw error
+      addRejection(context, error)
+      return error.code
     }
   }
 }

@@ -1,5 +1,7 @@
+import { addReason, type Rejections } from '../../../network/rejections.ts'
 import type { Input } from '../../../protocol/codec/index.ts'
-import type { ErrorCode } from '../../../protocol/errors.ts'
+import { ErrorCode } from '../../../protocol/errors.ts'
+import { otherReason } from '../../../protocol/rejection.ts'
 import type { JoinGroupResponse } from '../../../protocol/schema/join-group.ts'
 import type { SyncGroupResponse } from '../../../protocol/schema/sync-group.ts'
 
@@ -31,5 +33,19 @@ export function syncError(errorCode: ErrorCode): SyncResponse {
     protocolType: null,
     protocolName: null,
     assignment: NO_BYTES,
+  }
+}
+
+/** Records why a JoinGroup or SyncGroup request has failed while it waited for the other members. */
+export function explainInterruption(context: Rejections, errorCode: number): void {
+  if (context.rejections !== undefined) return
+  if (errorCode === ErrorCode.FENCED_INSTANCE_ID) {
+    addReason(
+      context,
+      errorCode,
+      otherReason('another member joined with the instance id while the request waited'),
+    )
+  } else if (errorCode === ErrorCode.UNKNOWN_MEMBER_ID) {
+    addReason(context, errorCode, otherReason('the member was removed while the request waited'))
   }
 }

@@ -1,4 +1,6 @@
-import { ErrorCode, KafkaError } from '../../../protocol/errors.ts'
+import { addRejection, type Rejections } from '../../../network/rejections.ts'
+import { ErrorCode, type KafkaError } from '../../../protocol/errors.ts'
+import { explained, invalidField } from '../../../protocol/rejection.ts'
 import type { SyncGroupRequest } from '../../../protocol/schema/sync-group.ts'
 import { asResponseError } from '../../response-error.ts'
 import type { Outcome } from '../../runtime/state-machine.ts'
@@ -27,9 +29,12 @@ export class SyncGroup {
     this.rebalance = rebalance
   }
 
-  run(request: SyncGroupRequest): Outcome<SyncResponse> {
+  run(context: Rejections, request: SyncGroupRequest): Outcome<SyncResponse> {
     const group = this.services.groups.get(request.groupId)
-    if (group === undefined || group.state === 'Empty') return reject(ErrorCode.UNKNOWN_MEMBER_ID)
+    if (group === undefined) throw this.services.groups.notClassic(request.groupId)
+    if (group.state === 'Empty') {
+      throw explained(ErrorCode.UNKNOWN_MEMBER_ID, `group ${group.groupId} has no members`)
+    }
     const { memberId } = request
     const member = this.#validate(group, request)
     switch (group.state) {
@@ -39,7 +44,7 @@ export class SyncGroup {
         const response = member.awaitSync()
         this.#markSynced(group, memberId)
         if (!group.isLeader(memberId)) return { records: [], response }
-        return this.#assign(group, request, response)
+        return this.#assign(context, group, request, response)
       }
       case 'Stable':
         this.#markSynced(group, memberId)
@@ -50,16 +55,15 @@ export class SyncGroup {
   /** @throws KafkaError */
   #validate(group: ClassicGroup, request: SyncGroupRequest): ClassicMember {
     const member = group.requireMember(request.memberId, request.groupInstanceId)
-    if (request.generationId !== group.generationId) {
-      throw new KafkaError(ErrorCode.ILLEGAL_GENERATION)
-    }
+    group.requireGeneration(request.generationId)
     // Since version 5, clients send the protocol that they expect (KIP-559).
     const { protocolType, protocolName } = request
-    if (
-      (protocolType !== null && protocolType !== group.protocolType) ||
-      (protocolName !== null && protocolName !== group.protocolName)
-    ) {
-      throw new KafkaError(ErrorCode.INCONSISTENT_GROUP_PROTOCOL)
+    const code = ErrorCode.INCONSISTENT_GROUP_PROTOCOL
+    if (protocolType !== null && protocolType !== group.protocolType) {
+      throw invalidField(code, 'protocolType', `"${group.protocolType}"`, protocolType)
+    }
+    if (protocolName !== null && protocolName !== group.protocolName) {
+      throw invalidField(code, 'protocolName', `"${group.protocolName}"`, protocolName)
     }
     return member
   }
@@ -70,6 +74,7 @@ export class SyncGroup {
   }
 
   #assign(
+    context: Rejections,
     group: ClassicGroup,
     request: SyncGroupRequest,
     response: Promise<SyncResponse>,
@@ -88,7 +93,10 @@ export class SyncGroup {
         // Another rebalance may have started, which already failed the pending requests.
         if (group.state !== 'CompletingRebalance' || group.generationId !== generationId) return
         if (error === null) this.#propagate(group, assignments)
-        else this.#abandon(group, error)
+        else {
+          addRejection(context, asResponseError(error))
+          this.#abandon(group, error)
+        }
       },
     }
   }

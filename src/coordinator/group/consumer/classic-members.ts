@@ -1,3 +1,4 @@
+import { addRejection, type Rejections } from '../../../network/rejections.ts'
 import { ErrorCode, KafkaError } from '../../../protocol/errors.ts'
 import type { HeartbeatRequest } from '../../../protocol/schema/heartbeat.ts'
 import type { LeaveGroupRequest } from '../../../protocol/schema/leave-group.ts'
@@ -88,7 +89,11 @@ export class ClassicProtocolMembers {
   }
 
   /** Removes members of either protocol, since admin clients use LeaveGroup for both. */
-  leave(group: ConsumerGroup, members: LeaveGroupRequest['members']): Outcome<LeaveResponse> {
+  leave(
+    context: Rejections,
+    group: ConsumerGroup,
+    members: LeaveGroupRequest['members'],
+  ): Outcome<LeaveResponse> {
     const left = new Set<ConsumerGroupMember>()
     const results = members.map(({ memberId, groupInstanceId }) => {
       try {
@@ -96,6 +101,7 @@ export class ClassicProtocolMembers {
         return { memberId, groupInstanceId, errorCode: ErrorCode.NONE }
       } catch (error) {
         if (!(error instanceof KafkaError)) throw error
+        addRejection(context, error)
         return { memberId, groupInstanceId, errorCode: error.code }
       }
     })

@@ -128,12 +128,7 @@ export class ConsumerGroupHeartbeat {
       return upgraded
     }
     if (isJoining && !groups.has(groupId)) return { group: new ConsumerGroup(groupId) }
-    throw new KafkaError(
-      ErrorCode.GROUP_ID_NOT_FOUND,
-      groups.has(groupId)
-        ? `Group ${groupId} is not a consumer group.`
-        : `Consumer group ${groupId} not found.`,
-    )
+    throw groups.notFound(groupId, 'consumer', memberEpoch)
   }
 
   #memberOf(

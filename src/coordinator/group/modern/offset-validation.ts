@@ -1,4 +1,5 @@
 import { ErrorCode, KafkaError } from '../../../protocol/errors.ts'
+import { invalidField } from '../../../protocol/rejection.ts'
 import type { ModernGroup } from './modern-group.ts'
 import type { ModernMember } from './modern-member.ts'
 
@@ -85,7 +86,14 @@ export function validateOffsetFetch<Member extends ModernMember>(
 ): void {
   if (memberId === null && memberEpoch < 0) return
   // Kafka throws on a null member id, and sends no message.
-  if (memberId === null) throw new KafkaError(ErrorCode.UNKNOWN_SERVER_ERROR)
+  if (memberId === null) {
+    throw invalidField(
+      ErrorCode.UNKNOWN_SERVER_ERROR,
+      'memberEpoch',
+      '-1 if memberId is null',
+      memberEpoch,
+    )
+  }
   const member = group.requireMember(memberId)
   if (memberEpoch === member.memberEpoch) return
   throw stale(

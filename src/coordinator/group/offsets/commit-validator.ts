@@ -1,4 +1,5 @@
 import { ErrorCode, KafkaError } from '../../../protocol/errors.ts'
+import { explained, unknownGroup, withCode } from '../../../protocol/rejection.ts'
 import type { OffsetCommitRequest } from '../../../protocol/schema/offset-commit.ts'
 import type { TxnOffsetCommitRequest } from '../../../protocol/schema/txn-offset-commit.ts'
 import type { ClassicGroup } from '../classic/classic-group.ts'
@@ -48,11 +49,9 @@ export class CommitValidator {
       requireClassic(group, request)
       this.classic.keepAlive(group, memberId)
     } else if (generation >= 0) {
-      throw new KafkaError(
-        apiVersion >= VERSION_WITH_GROUP_ID_NOT_FOUND
-          ? ErrorCode.GROUP_ID_NOT_FOUND
-          : ErrorCode.ILLEGAL_GENERATION,
-      )
+      const isKnown = apiVersion >= VERSION_WITH_GROUP_ID_NOT_FOUND
+      const code = isKnown ? ErrorCode.GROUP_ID_NOT_FOUND : ErrorCode.ILLEGAL_GENERATION
+      throw unknownGroup(code, groupId, { epoch: generation })
     }
     return ANY_PARTITION
   }
@@ -84,9 +83,8 @@ export class CommitValidator {
     }
     if (group !== undefined) requireClassicInTransaction(group, request)
     else if (generationId >= 0) {
-      throw new KafkaError(
-        hasEpochErrors ? ErrorCode.GROUP_ID_NOT_FOUND : ErrorCode.ILLEGAL_GENERATION,
-      )
+      const code = hasEpochErrors ? ErrorCode.GROUP_ID_NOT_FOUND : ErrorCode.ILLEGAL_GENERATION
+      throw unknownGroup(code, groupId, { epoch: generationId })
     }
     return ANY_PARTITION
   }
@@ -94,8 +92,7 @@ export class CommitValidator {
   /** @throws KafkaError GROUP_ID_NOT_FOUND for a share group, which has no offsets */
   #groupOf(groupId: string): GroupWithOffsets | undefined {
     const { groups } = this.services
-    if (groups.share.has(groupId)) throw new KafkaError(ErrorCode.GROUP_ID_NOT_FOUND)
-    return groups.findWithOffsets(groupId)
+    return groups.share.has(groupId) ? groups.require(groupId) : groups.findWithOffsets(groupId)
   }
 }
 
@@ -104,7 +101,7 @@ function withGeneration<T>(validate: () => T): T {
     return validate()
   } catch (error) {
     if (!(error instanceof KafkaError) || error.code !== ErrorCode.STALE_MEMBER_EPOCH) throw error
-    throw new KafkaError(ErrorCode.ILLEGAL_GENERATION, undefined, { cause: error })
+    throw withCode(error, ErrorCode.ILLEGAL_GENERATION)
   }
 }
 
@@ -116,10 +113,13 @@ function requireClassic(group: ClassicGroup, committer: Committer): void {
   const { memberId, groupInstanceId, generationIdOrMemberEpoch: generation } = committer
   if (generation < 0 && group.state === 'Empty') return
   if (generation < 0 && memberId === '' && groupInstanceId === null) {
-    throw new KafkaError(ErrorCode.UNKNOWN_MEMBER_ID)
+    throw explained(
+      ErrorCode.UNKNOWN_MEMBER_ID,
+      `the request has no member id, but group ${group.groupId} has members`,
+    )
   }
   group.requireMember(memberId, groupInstanceId)
-  if (generation !== group.generationId) throw new KafkaError(ErrorCode.ILLEGAL_GENERATION)
+  group.requireGeneration(generation)
   // The generation is current, but the member's partitions may have been reassigned.
   if (group.state === 'CompletingRebalance') throw new KafkaError(ErrorCode.REBALANCE_IN_PROGRESS)
 }
@@ -129,5 +129,5 @@ function requireClassicInTransaction(group: ClassicGroup, request: TxnOffsetComm
   if (generationId < 0 && group.state === 'Empty') return
   if (generationId < 0 && memberId === '' && groupInstanceId === null) return
   group.requireMember(memberId, groupInstanceId)
-  if (generationId !== group.generationId) throw new KafkaError(ErrorCode.ILLEGAL_GENERATION)
+  group.requireGeneration(generationId)
 }

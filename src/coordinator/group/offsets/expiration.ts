@@ -33,7 +33,7 @@ export function expirationTombstones(
         start !== undefined &&
         !group.isSubscribedTo(topic) &&
         isExpired(offset, start, nowMs, retentionMs) &&
-        !state.isPending(groupId, topic, partition)
+        state.pendingProducer(groupId, topic, partition) === undefined
       if (expires) records.push(offsetTombstone(groupId, topic, partition))
       else kept++
     }

@@ -1,4 +1,6 @@
+import { addReason, type Rejections } from '../../../network/rejections.ts'
 import { ErrorCode, KafkaError } from '../../../protocol/errors.ts'
+import { fieldReason } from '../../../protocol/rejection.ts'
 import type { OffsetCommitRequest } from '../../../protocol/schema/offset-commit.ts'
 import type { OffsetDeleteRequest } from '../../../protocol/schema/offset-delete.ts'
 import type { TxnOffsetCommitRequest } from '../../../protocol/schema/txn-offset-commit.ts'
@@ -38,11 +40,8 @@ export class GroupOffsets {
   }
 
   /** @throws KafkaError if the client may not commit for the group */
-  commit(
-    { apiVersion }: GroupRequestContext,
-    request: OffsetCommitRequest,
-  ): Outcome<OffsetCommitResult> {
-    const validate = this.#validator.require(apiVersion, request)
+  commit(context: GroupRequestContext, request: OffsetCommitRequest): Outcome<OffsetCommitResult> {
+    const validate = this.#validator.require(context.apiVersion, request)
     const { offsetMetadataMaxBytes } = this.services.config
     const nowMs = this.services.clocks.logical.now()
     const expireTimestamp =
@@ -58,7 +57,10 @@ export class GroupOffsets {
           const { committedMetadata, commitTimestamp } = given
           const metadata = committedMetadata ?? ''
           if (metadata.length > offsetMetadataMaxBytes) {
-            return { partitionIndex, errorCode: ErrorCode.OFFSET_METADATA_TOO_LARGE }
+            return {
+              partitionIndex,
+              errorCode: this.#rejectMetadata(context, metadata, name, partitionIndex),
+            }
           }
           validate(name, topicId, partitionIndex)
           records.push(
@@ -85,10 +87,10 @@ export class GroupOffsets {
    * @throws KafkaError if the client may not commit for the group
    */
   commitTransactional(
-    apiVersion: number,
+    context: GroupRequestContext,
     request: TxnOffsetCommitRequest,
   ): Outcome<TxnOffsetCommitResult> {
-    const validate = this.#validator.requireInTransaction(apiVersion, request)
+    const validate = this.#validator.requireInTransaction(context.apiVersion, request)
     const commitTimestamp = this.services.clocks.logical.now()
     const records: CoordinatorRecord[] = []
     const topics = request.topics.map(({ name, topicId, partitions }) => ({
@@ -97,7 +99,10 @@ export class GroupOffsets {
       partitions: partitions.map(({ partitionIndex, ...given }) => {
         const metadata = given.committedMetadata ?? ''
         if (metadata.length > this.services.config.offsetMetadataMaxBytes) {
-          return { partitionIndex, errorCode: ErrorCode.OFFSET_METADATA_TOO_LARGE }
+          return {
+            partitionIndex,
+            errorCode: this.#rejectMetadata(context, metadata, name, partitionIndex),
+          }
         }
         validate(name, topicId, partitionIndex)
         const value = {
@@ -164,10 +169,21 @@ export class GroupOffsets {
       .map(([topic, partition]) => offsetTombstone(groupId, topic, partition))
   }
 
+  #rejectMetadata(
+    context: Rejections,
+    metadata: string,
+    topic: string,
+    partition: number,
+  ): ErrorCode {
+    const expected = `at most offset.metadata.max.bytes (${this.services.config.offsetMetadataMaxBytes})`
+    const reason = fieldReason('the length of committedMetadata', expected, metadata.length)
+    return addReason(context, ErrorCode.OFFSET_METADATA_TOO_LARGE, reason, { topic, partition })
+  }
+
   #isKnown(groupId: string, topic: string, partition: number): boolean {
     return (
       this.state.committed.get(groupId, topic, partition) !== undefined ||
-      this.state.isPending(groupId, topic, partition)
+      this.state.pendingProducer(groupId, topic, partition) !== undefined
     )
   }
 }

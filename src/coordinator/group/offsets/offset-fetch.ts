@@ -1,3 +1,4 @@
+import { addReason, type Rejections } from '../../../network/rejections.ts'
 import { ZERO_UUID } from '../../../protocol/codec/index.ts'
 import { ErrorCode } from '../../../protocol/errors.ts'
 import { ConsumerGroup } from '../consumer/consumer-group.ts'
@@ -21,6 +22,7 @@ interface GroupsAndOffsets {
 
 /** @throws KafkaError if the member id or epoch is invalid */
 export function fetchOffsets(
+  context: Rejections,
   { groups, offsetState }: GroupsAndOffsets,
   request: OffsetFetchGroup,
   requireStable: boolean,
@@ -33,7 +35,17 @@ export function fetchOffsets(
     validateOffsetFetch(group, memberId, memberEpoch, streamsCommitRules(group))
   }
   const fetched = (topic: string, partition: number, topicId = ZERO_UUID): FetchedPartition => {
-    if (requireStable && offsetState.isPending(groupId, topic, partition)) {
+    const producerId = requireStable
+      ? offsetState.pendingProducer(groupId, topic, partition)
+      : undefined
+    if (producerId !== undefined) {
+      const part = { topic, partition, key: groupId }
+      addReason(
+        context,
+        ErrorCode.UNSTABLE_OFFSET_COMMIT,
+        { kind: 'pending-offset', producerId },
+        part,
+      )
       return partitionWithoutOffset(partition, ErrorCode.UNSTABLE_OFFSET_COMMIT)
     }
     const committed = offsetState.committed.get(groupId, topic, partition)

@@ -79,12 +79,12 @@ export class OffsetState {
   readonly committed = new OffsetTable()
   readonly #pending = new Map<number, OffsetTable>()
 
-  /** Checks whether an open transaction has an offset for the partition. */
-  isPending(groupId: string, topic: string, partition: number): boolean {
-    for (const table of this.#pending.values()) {
-      if (table.get(groupId, topic, partition) !== undefined) return true
+  /** Returns the id of a producer whose open transaction has an offset for the partition, if any. */
+  pendingProducer(groupId: string, topic: string, partition: number): number | undefined {
+    for (const [producerId, table] of this.#pending) {
+      if (table.get(groupId, topic, partition) !== undefined) return producerId
     }
-    return false
+    return undefined
   }
 
   hasPending(groupId: string): boolean {

@@ -56,7 +56,7 @@ export class ShareGroupHeartbeat {
     request: ShareGroupHeartbeatRequest,
   ): Outcome<ShareHeartbeatResponse> {
     const { groupId, memberId, memberEpoch } = request
-    const group = this.#groupOf(groupId, memberEpoch === JOINING_MEMBER_EPOCH)
+    const group = this.#groupOf(groupId, memberEpoch)
     requireCapacity(group, memberId, this.services.config.share.maxSize, 'share')
     const member = memberOf(group, memberId, memberEpoch)
     const updated = updatedMember(member, request, context)
@@ -86,10 +86,10 @@ export class ShareGroupHeartbeat {
   }
 
   /** @throws KafkaError GROUP_ID_NOT_FOUND */
-  #groupOf(groupId: string, isJoining: boolean): ShareGroup {
+  #groupOf(groupId: string, memberEpoch: number): ShareGroup {
     const { groups } = this.services
-    if (isJoining && !groups.has(groupId)) return new ShareGroup(groupId)
-    return groups.requireShare(groupId, `Share group ${groupId} not found.`)
+    if (memberEpoch === JOINING_MEMBER_EPOCH && !groups.has(groupId)) return new ShareGroup(groupId)
+    return groups.requireShare(groupId, memberEpoch)
   }
 
   /** Builds the response, including the assignment if the member may not have it. */

@@ -1,3 +1,4 @@
+import { recording } from '../../../network/rejections.ts'
 import { ErrorCode, errorText, type KafkaError } from '../../../protocol/errors.ts'
 import type { AlterShareGroupOffsetsRequest } from '../../../protocol/schema/alter-share-group-offsets.ts'
 import type { DeleteShareGroupOffsetsRequest } from '../../../protocol/schema/delete-share-group-offsets.ts'
@@ -35,7 +36,9 @@ export class ShareGroupCoordinator {
     try {
       requireValidShareHeartbeat(request)
     } catch (error) {
-      return Promise.resolve(shareHeartbeatError(this.partitions.responseError(error)))
+      return Promise.resolve(
+        recording(context, shareHeartbeatError)(this.partitions.responseError(error)),
+      )
     }
     return this.partitions.runHeartbeat(
       context,

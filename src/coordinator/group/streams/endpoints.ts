@@ -1,4 +1,5 @@
-import { ErrorCode, KafkaError } from '../../../protocol/errors.ts'
+import { ErrorCode, type KafkaError } from '../../../protocol/errors.ts'
+import { explained } from '../../../protocol/rejection.ts'
 import type { GroupMetadata } from '../group-metadata.ts'
 import type { EpochAssignment } from '../modern/current-assignment.ts'
 import type { EndpointPartitions, StreamsGroup } from './streams-group.ts'
@@ -40,21 +41,24 @@ export function partitionsByEndpoint(
     })
 }
 
+const missing = (part: string): KafkaError =>
+  explained(ErrorCode.UNKNOWN_SERVER_ERROR, `a member has an endpoint, but ${part} is missing`)
+
 function partitionsOf(
   tasks: EpochAssignment,
   { configured }: StreamsGroup,
   metadata: GroupMetadata,
 ): TopicPartitions {
   const subtopologies = configured?.subtopologies
-  if (!subtopologies) throw new KafkaError(ErrorCode.UNKNOWN_SERVER_ERROR)
+  if (!subtopologies) throw missing('a topic of the topology')
   return [...tasks].flatMap(([subtopologyId, taskEpochs]) => {
     const subtopology = subtopologies.get(subtopologyId)
-    if (subtopology === undefined) throw new KafkaError(ErrorCode.UNKNOWN_SERVER_ERROR)
+    if (subtopology === undefined) throw missing(`subtopology ${subtopologyId}`)
     const topics = new Set(topicsReadBy(subtopology))
     const partitions = [...taskEpochs.keys()].sort((a, b) => a - b)
     return [...topics].flatMap((topic) => {
       const count = metadata.topic(topic)?.partitionCount
-      if (count === undefined) throw new KafkaError(ErrorCode.UNKNOWN_SERVER_ERROR)
+      if (count === undefined) throw missing(`topic ${topic}`)
       const existing = partitions.filter((partition) => partition < count)
       return existing.length === 0 ? [] : { topic, partitions: existing }
     })

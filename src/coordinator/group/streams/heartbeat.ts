@@ -125,7 +125,7 @@ export class StreamsGroupHeartbeat {
   ): StreamsGroup {
     const { groups, config } = this.services
     if (memberEpoch !== JOINING_MEMBER_EPOCH) {
-      return groups.requireStreams(groupId, `Streams group ${groupId} not found.`)
+      return groups.requireStreams(groupId, memberEpoch)
     }
     if (!groups.has(groupId)) return new StreamsGroup(groupId)
     if (groups.get(groupId)?.state === 'Empty') {

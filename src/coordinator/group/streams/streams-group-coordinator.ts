@@ -1,3 +1,4 @@
+import { recording } from '../../../network/rejections.ts'
 import { ErrorCode } from '../../../protocol/errors.ts'
 import type { StreamsGroupHeartbeatRequest } from '../../../protocol/schema/streams-group-heartbeat.ts'
 import { messageOf } from '../../response-error.ts'
@@ -27,7 +28,7 @@ export class StreamsGroupCoordinator {
     try {
       requireValidStreamsHeartbeat(request)
     } catch (error) {
-      return onError(error)
+      return recording(context, onError)(this.partitions.responseError(error))
     }
     return this.partitions.runHeartbeat(
       context,

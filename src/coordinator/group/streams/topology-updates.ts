@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from '../../../env/values.ts'
-import { ErrorCode, KafkaError } from '../../../protocol/errors.ts'
+import { ErrorCode } from '../../../protocol/errors.ts'
+import { explained, invalidField } from '../../../protocol/rejection.ts'
 import type { GroupServices } from '../group-services.ts'
 import { invalidRequest } from '../modern/request-validation.ts'
 import { configureTopology } from './configure-topology.ts'
@@ -25,9 +26,20 @@ export function topologyAfter(
   { topology }: StreamsGroup,
   declared: StreamsTopology | null,
 ): StreamsTopology {
-  if (declared !== null && declared.epoch < 0) throw new KafkaError(ErrorCode.UNKNOWN_SERVER_ERROR)
+  if (declared !== null && declared.epoch < 0) {
+    throw invalidField(
+      ErrorCode.UNKNOWN_SERVER_ERROR,
+      'topology.epoch',
+      '0 or more',
+      declared.epoch,
+    )
+  }
   if (topology === undefined) {
-    if (declared === null) throw new KafkaError(ErrorCode.UNKNOWN_SERVER_ERROR)
+    if (declared === null)
+      throw explained(
+        ErrorCode.UNKNOWN_SERVER_ERROR,
+        'neither the group nor the request has a topology',
+      )
     return declared
   }
   if (declared === null || declared.epoch < topology.epoch) return topology

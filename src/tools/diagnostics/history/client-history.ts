@@ -13,6 +13,7 @@ import type { RequestObserver } from '../../../network/request-observer.ts'
 import { ApiKey, apiName } from '../../../protocol/api-keys.ts'
 import { errorName } from '../../../protocol/errors.ts'
 import { fetchingReplica } from '../../../protocol/fetch-replica.ts'
+import { hasError } from '../../../protocol/response-errors.ts'
 import type { ApiVersionsResponse } from '../../../protocol/schema/api-versions.ts'
 import type { DeleteTopicsResponse } from '../../../protocol/schema/delete-topics.ts'
 import type { EndTxnRequest } from '../../../protocol/schema/end-txn.ts'
@@ -35,7 +36,7 @@ import { AccessHistory } from './access-history.ts'
 import { bounded, evictOldest } from './bounds.ts'
 import { ConnectionHistory } from './connection-history.ts'
 import { DiscardedWrites } from './discarded-writes.ts'
-import { type FailureEvent, failuresIn, hasError, RecentFailures } from './failures.ts'
+import { type FailureEvent, failuresIn, RecentFailures } from './failures.ts'
 import {
   DEFAULT_TRACKING,
   FetchSessions,
@@ -211,6 +212,7 @@ export class ClientHistory implements RequestObserver, DecisionObserver {
     connection.principal = context.principal
     connection.hasProduced ||= apiKey === ApiKey.Produce
     connection.maxThrottleMs = Math.max(context.throttleTimeMs, connection.maxThrottleMs)
+    if (context.rejections) this.failures.addDataLosses(connection, context)
     if (sent === CLOSE_CONNECTION) {
       this.#addUnanswered(connection, request as Partial<ProduceRequest>, context)
       return
@@ -334,7 +336,7 @@ export class ClientHistory implements RequestObserver, DecisionObserver {
     const topic = only && !other ? bounded(only.name || only.topicId) : undefined
     const detail = `a write with acks=0 was rejected${rejection ? ` with ${errorName(rejection.code)}` : ''}`
     const cause: FailureEvent =
-      acks === 0 ? { refusal: 'unacknowledged-write', detail, rejection } : {}
+      acks === 0 ? { refusal: 'unacknowledged-write', detail, rejection } : { rejection }
     this.failures.add(connection, { api, topic, ...cause })
   }
 

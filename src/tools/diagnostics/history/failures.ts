@@ -1,8 +1,8 @@
-import type { Rejection, RequestContext } from '../../../network/handler.ts'
+import type { RequestContext } from '../../../network/handler.ts'
 import type { RefusalCode } from '../../../network/refusal-code.ts'
+import type { Rejection } from '../../../network/rejections.ts'
 import { type ApiName, apiName } from '../../../protocol/api-keys.ts'
-import { type ErrorName, errorName } from '../../../protocol/errors.ts'
-import { fetchingReplica } from '../../../protocol/fetch-replica.ts'
+import { ErrorCode, type ErrorName, errorName } from '../../../protocol/errors.ts'
 import { isMemoryFull } from '../../../protocol/memory-full.ts'
 import {
   HEADER_SIZE,
@@ -10,10 +10,16 @@ import {
   producerId,
   recordsCount,
 } from '../../../protocol/records/batch.ts'
-import type { FetchRequest } from '../../../protocol/schema/fetch.ts'
+import type { RejectionReason } from '../../../protocol/rejection.ts'
+import {
+  type FailedPart,
+  failedParts,
+  partitionIn,
+  topicNameIn,
+} from '../../../protocol/response-errors.ts'
 import type { ProduceRequest } from '../../../protocol/schema/produce.ts'
-import { type Permission, ResourceType } from '../../../security/authorizer.ts'
-import { isExpectedError } from '../../capture/routine.ts'
+import { DENIAL_ERRORS, type Permission, ResourceType } from '../../../security/authorizer.ts'
+import { isExpectedError, SESSION_ERRORS } from '../../capture/routine.ts'
 import { bounded, evictOldest } from './bounds.ts'
 import type { ConnectionHistory } from './connection-history.ts'
 import type { TopicLookup } from './fetch-tracker.ts'
@@ -24,23 +30,7 @@ const MAX_ERRORS = 10
 /** A failure after a longer pause starts a new series. It exceeds the clients' default backoffs. */
 export const SERIES_GAP_MS = 35_000
 const MAX_BACKOFF_MS = 1500
-/** The error messages of other APIs can quote a record or a password. */
-const APIS_WITH_SAFE_MESSAGES: ReadonlySet<string> = new Set([
-  'ConsumerGroupHeartbeat',
-  'CreatePartitions',
-  'CreateTopics',
-  'SaslAuthenticate',
-  'ShareGroupHeartbeat',
-  'StreamsGroupHeartbeat',
-])
 const TRANSACTION_KEY_TYPE = 1
-const DENIED_TYPES: Readonly<Partial<Record<ErrorName, ResourceType>>> = {
-  CLUSTER_AUTHORIZATION_FAILED: ResourceType.CLUSTER,
-  DELEGATION_TOKEN_AUTHORIZATION_FAILED: ResourceType.USER,
-  GROUP_AUTHORIZATION_FAILED: ResourceType.GROUP,
-  TOPIC_AUTHORIZATION_FAILED: ResourceType.TOPIC,
-  TRANSACTIONAL_ID_AUTHORIZATION_FAILED: ResourceType.TRANSACTIONAL_ID,
-}
 
 /** An error response, or a connection that the broker closed. */
 export interface FailureEvent {
@@ -77,23 +67,53 @@ export interface Failure extends FailureEvent {
   readonly lastMs: number
   /** Whether the client has repeated the request within a retry backoff, unlike one that polls. */
   readonly isRetry: boolean
+  /** The number of consecutive failures on the latest connection. */
+  readonly streak: number
   /** Set when a later request is found that shows the end of its cause. */
   isResolved: boolean
   /** The encoding mistake for which the connection was closed. Its analysis ends later. */
   mistake: string | undefined
 }
 
+/** A successful request that would have lost data on Apache Kafka. */
+export interface DataLoss {
+  readonly connection: ConnectionHistory
+  readonly api: ApiName
+  readonly topic: string
+  readonly reason: RejectionReason
+  /** Monotonic. */
+  readonly atMs: number
+}
+
 /** A bounded list of failures, without payloads or secrets. */
 export class RecentFailures {
   readonly #all = new Map<string, Failure>()
+  readonly #dataLosses = new Map<string, DataLoss>()
 
   /** Oldest first. */
   get all(): readonly Failure[] {
     return [...this.#all.values()]
   }
 
+  /** The latest of each client id, API and topic. */
+  get dataLosses(): readonly DataLoss[] {
+    return [...this.#dataLosses.values()]
+  }
+
   clear(): void {
     this.#all.clear()
+    this.#dataLosses.clear()
+  }
+
+  addDataLosses(connection: ConnectionHistory, { apiKey, rejections = [] }: RequestContext): void {
+    for (const { code, reason, topic = '' } of rejections) {
+      if (code !== ErrorCode.NONE || reason === undefined) continue
+      const loss = { connection, api: apiName(apiKey)!, topic, reason, atMs: connection.lastMs }
+      evictOldest(
+        this.#dataLosses.set(`${connection.clientId} ${apiKey} ${topic}`, loss),
+        MAX_FAILURES,
+      )
+    }
   }
 
   add(connection: ConnectionHistory, event: FailureEvent): void {
@@ -128,6 +148,7 @@ export class RecentFailures {
       sinceMs,
       lastMs,
       isRetry,
+      streak: isSeries && earlier.connection === connection ? earlier.streak + 1 : 1,
       isResolved: false,
       mistake: earlier?.mistake,
     })
@@ -157,56 +178,6 @@ export class RecentFailures {
   }
 }
 
-/** The fields of requests and responses, at any depth, that describe a failure. */
-interface Fields {
-  readonly errorCode?: number
-  readonly partitionErrorCode?: number
-  readonly errorMessage?: string | null
-  readonly producerId?: number
-  readonly producerEpoch?: number
-  readonly index?: number
-  readonly name?: string | null
-  readonly topic?: string
-  readonly topicName?: string
-  readonly resourceName?: string
-  readonly topicId?: string
-  readonly groupId?: string
-  readonly transactionalId?: string | null
-  readonly v3AndBelowTransactionalId?: string
-  readonly key?: string
-  readonly keyType?: number
-  readonly mechanisms?: readonly string[]
-  readonly sessionTimeoutMs?: number
-  readonly transactionTimeoutMs?: number
-  readonly validateOnly?: boolean
-}
-
-/** Whether a response has an error code at any depth. It allocates nothing. */
-export function hasError(response: object): boolean {
-  const { errorCode, partitionErrorCode } = response as Fields
-  if (errorCode || partitionErrorCode) return true
-  for (const name in response) {
-    const value: unknown = response[name as keyof object]
-    if (isStructArray(value) && value.some(hasError)) return true
-  }
-  return false
-}
-
-const isStructArray = (value: unknown): value is readonly object[] =>
-  Array.isArray(value) && typeof value[0] === 'object' && !ArrayBuffer.isView(value[0])
-
-/** Yields each structure that has an error, with the fields of the structures around it. */
-function* failedParts(part: Fields, outer: Fields): Iterable<Fields> {
-  const fields = { ...outer, ...part }
-  if (part.errorCode || part.partitionErrorCode) {
-    yield fields
-    return
-  }
-  for (const inner of Object.values(part).filter(isStructArray).flat()) {
-    if (hasError(inner)) yield* failedParts(inner, fields)
-  }
-}
-
 /** Returns the distinct errors of a response, except those that occur in normal operation. */
 export function failuresIn(
   { apiKey, principal, peer, rejections }: RequestContext,
@@ -218,45 +189,52 @@ export function failuresIn(
   const api = apiName(apiKey)!
   const events = new Map<string, FailureEvent>()
   for (const part of failedParts(response, request)) {
-    const error = errorName(part.errorCode || part.partitionErrorCode!) as ErrorName
-    if (part.validateOnly || isExpectedError(api, error)) continue
+    const error = errorName(part.errorCode) as ErrorName
+    if (!isFailure(api, error, part)) continue
     const isTransactionKey = part.keyType === TRANSACTION_KEY_TYPE
-    const topic = optional(part.name || part.topic || part.topicName || part.topicId)
+    const topic = optional(topicNameIn(part) ?? part.topicId)
     const groupId = optional(isTransactionKey ? undefined : (part.groupId ?? part.key))
     const transactionalId = part.transactionalId || part.v3AndBelowTransactionalId
     const batch = api === 'Produce' ? batchOf(request as ProduceRequest, part) : undefined
-    const denial = denialOf(error, part, denials, findTopic)
-    events.set(`${error} ${topic} ${groupId} ${denial?.resourceName}`, {
+    const denial = denialOf(part, denials, findTopic)
+    const key = `${error} ${topic} ${groupId} ${denial?.resourceName}`
+    const rejection = rejections?.find((each) => isRejectionOf(each, part, findTopic))
+    // Only the first rejections of a request are recorded.
+    if (rejection === undefined && events.has(key)) continue
+    events.set(key, {
       api,
       error,
       principal: bounded(principal),
       topic,
       groupId,
       transactionalId: optional(isTransactionKey ? part.key : transactionalId),
-      detail: optional(detailOf(api, error, part)),
+      detail: isMemoryFull(part.errorMessage) ? optional(part.errorMessage) : undefined,
       hasRepeatedNonce: api === 'SaslAuthenticate' && peer.login?.hasRepeatedNonce,
       batch: batch && { bytes: batch.length, records: recordsCount(batch, 0) },
       producer: batch
         ? `${producerId(batch, 0)}:${producerEpoch(batch, 0)}`
         : `${part.producerId}:${part.producerEpoch}`,
       denial: denial && { ...denial, resourceName: bounded(denial.resourceName) },
-      rejection: rejections?.find((each) => isRejectionOf(each, part)),
+      rejection,
     })
     if (events.size === MAX_ERRORS) break
   }
   return [...events.values()]
 }
 
+/** A session error is expected once, but not repeatedly. */
+const isFailure = (api: ApiName, error: ErrorName, { validateOnly }: FailedPart): boolean =>
+  !validateOnly && (!isExpectedError(api, error) || SESSION_ERRORS.includes(error))
+
 /** Selects the denial of the resource that a failed part names. An error of the whole request takes the first. */
 function denialOf(
-  error: ErrorName,
-  part: Fields,
+  part: FailedPart,
   denials: readonly Permission[],
   findTopic: TopicLookup,
 ): Permission | undefined {
-  const type = DENIED_TYPES[error]
-  const candidates = denials.filter((each) => each.type === type)
+  const candidates = denials.filter((each) => DENIAL_ERRORS[each.type] === part.errorCode)
   if (candidates.length === 0) return undefined
+  const { type } = candidates[0]!
   const names =
     type === ResourceType.TOPIC
       ? [part.name, part.topic, part.topicName, part.topicId && findTopic(part.topicId)?.name]
@@ -266,25 +244,23 @@ function denialOf(
   return named ?? (type === ResourceType.TOPIC && names.some(Boolean) ? undefined : candidates[0])
 }
 
-const isRejectionOf = ({ code, topic, partition }: Rejection, part: Fields): boolean =>
-  code === part.errorCode &&
-  (partition === undefined || (partition === part.index && topic === (part.name || topic)))
+function isRejectionOf(rejection: Rejection, part: FailedPart, findTopic: TopicLookup): boolean {
+  const { code, reason, topic, partition, key } = rejection
+  const topics = [topicNameIn(part), part.topicId, part.topicId && findTopic(part.topicId)?.name]
+  const keys = [part.groupId, part.transactionalId, part.key, part.resourceName]
+  return (
+    code === part.errorCode &&
+    reason !== undefined &&
+    (topic === undefined || topics.includes(topic)) &&
+    (partition === undefined || partition === partitionIn(part)) &&
+    (key === undefined || keys.includes(key))
+  )
+}
 
 const optional = (text: string | null | undefined): string | undefined =>
   text ? bounded(text) : undefined
 
-function detailOf(api: ApiName, error: ErrorName, part: Fields): string | null | undefined {
-  if (APIS_WITH_SAFE_MESSAGES.has(api) || isMemoryFull(part.errorMessage)) return part.errorMessage
-  const replica = api === 'Fetch' ? fetchingReplica(part as FetchRequest) : -1
-  if (replica >= 0) return `it fetched as replica ${replica}, but a consumer's replica id is -1`
-  if (error === 'UNSUPPORTED_SASL_MECHANISM')
-    return `the listener enables ${part.mechanisms?.join(', ')}`
-  if (error === 'INVALID_SESSION_TIMEOUT') return `it requested ${part.sessionTimeoutMs} ms`
-  if (error === 'INVALID_TRANSACTION_TIMEOUT') return `it requested ${part.transactionTimeoutMs} ms`
-  return undefined
-}
-
-function batchOf({ topicData }: ProduceRequest, part: Fields): Buffer | undefined {
+function batchOf({ topicData }: ProduceRequest, part: FailedPart): Buffer | undefined {
   const topic = topicData.find(({ name, topicId }) =>
     name ? name === part.name : topicId === part.topicId,
   )

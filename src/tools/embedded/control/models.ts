@@ -127,7 +127,11 @@ export const Entry = object(
           kind: text('Such as wrong-sequence.'),
           message: text('Why the broker rejected the request.'),
         },
-        { topic: text(), partition: integer() },
+        {
+          error: text('Omitted if the request succeeds here, but loses data on Apache Kafka.'),
+          topic: text(),
+          partition: integer(),
+        },
       ),
     ),
   },

@@ -192,7 +192,9 @@ t.test('the leader epoch of a deleted topic is explained, with a reset of the gr
         id: 'recreated-topic:topic:a',
         title: /leader epoch/,
         remedy: /`samsa groups reset shop --topic a --to earliest/,
-        findings: [{ text: /UNKNOWN_LEADER_EPOCH \([^)]*\)\.$/ }],
+        findings: [
+          { text: /UNKNOWN_LEADER_EPOCH \([^)]*\): expected leader epoch 0, but received 7\.$/ },
+        ],
       },
     ])
   }

@@ -19,36 +19,21 @@ const range = (length: number): number[] => Array.from({ length }, (_, i) => i)
 
 t.test('a response adds at most 10 failures, with texts of at most 300 characters', async (t) => {
   const topics = range(11).map((i) => ({
-    name: `t${i}`,
+    name: `t${i}`.padEnd(301, 'x'),
     errorCode: ErrorCode.INVALID_CONFIG,
-    errorMessage: 'x'.repeat(301),
   }))
   const failures = failuresOf(ApiKey.CreateTopics, {}, { topics })
   t.equal(failures.length, 10)
-  t.equal(failures[0]!.detail!.length, 300)
+  t.equal(failures[0]!.topic!.length, 300)
   t.strictSame(failuresOf(ApiKey.CreateTopics, { validateOnly: true }, { topics }), [])
 })
 
-t.test('a failure has a detail only if it cannot quote data', async (t) => {
-  const request = { sessionTimeoutMs: 1, transactionTimeoutMs: 2, topicData: [] }
-  const recordError = (batchIndexErrorMessage: string) => ({
-    recordErrors: [{ batchIndexErrorMessage }],
-  })
-  for (const [api, error, fields, detail] of [
-    ['JoinGroup', 'INVALID_SESSION_TIMEOUT', {}, 'it requested 1 ms'],
-    ['InitProducerId', 'INVALID_TRANSACTION_TIMEOUT', {}, 'it requested 2 ms'],
-    [
-      'SaslHandshake',
-      'UNSUPPORTED_SASL_MECHANISM',
-      { mechanisms: ['PLAIN'] },
-      'the listener enables PLAIN',
-    ],
-    ['Produce', 'INVALID_RECORD', recordError('Schema validation failed: secret'), undefined],
-    ['AlterConfigs', 'INVALID_CONFIG', { errorMessage: 'secret' }, undefined],
-  ] as const) {
-    const [failure] = failuresOf(ApiKey[api], request, { errorCode: ErrorCode[error], ...fields })
-    t.equal(failure!.detail, detail, error)
-  }
+t.test('a failure does not retain a message, which can quote data', async (t) => {
+  const recordErrors = [{ batchIndexErrorMessage: 'Schema validation failed: secret' }]
+  const response = { errorCode: ErrorCode.INVALID_RECORD, errorMessage: 'secret', recordErrors }
+  const failures = failuresOf(ApiKey.Produce, { topicData: [] }, response)
+  t.equal(failures.length, 1)
+  t.notMatch(JSON.stringify(failures), /secret/)
 })
 
 t.test('a pause or a success ends a series of failures', async (t) => {

@@ -1,3 +1,4 @@
+import type { ReportedReason } from '../../../../network/rejections.ts'
 import { ApiKey } from '../../../../protocol/api-keys.ts'
 import { apis } from '../../../../protocol/apis.ts'
 import { hasVersion } from '../../../../protocol/codec/message.ts'
@@ -42,11 +43,22 @@ const summarizers = new Map(
   ].map((each) => [each.request.key, each]),
 )
 
-/** Summarizes a request and its result, followed by the typical causes of its errors. */
+/** Summarizes a request and its result, followed by the recorded reasons or else the typical causes of its errors. */
 export function describeExchange(exchange: Exchange, background: Background): ExchangeDescription {
   const observed = describeObserved(exchange, background)
-  if (observed.tone !== 'bad' || describeMalformed(exchange) !== undefined) return observed
-  return { ...observed, causes: [...observed.causes, ...typicalCauses(exchange.errors)] }
+  if (describeMalformed(exchange) !== undefined) return observed
+  const { reasons = [], errors } = exchange
+  const recorded = new Set(reasons.map(describeRecorded))
+  const unexplained = errors.filter((each) => !reasons.some(({ error }) => error === each))
+  const typical = observed.tone === 'bad' ? typicalCauses(unexplained) : []
+  const losesData = observed.tone !== 'bad' && reasons.some(({ error }) => error === undefined)
+  const tone = losesData ? 'warn' : observed.tone
+  return { ...observed, tone, causes: [...recorded, ...observed.causes, ...typical] }
+}
+
+function describeRecorded({ error, message, topic }: ReportedReason): string {
+  const subject = topic === undefined ? '' : ` for \`${topic}\``
+  return `${error === undefined ? 'Data loss on Apache Kafka' : `Reason of ${error}`}${subject}: ${message}.`
 }
 
 /** Summarizes a request and its result. */

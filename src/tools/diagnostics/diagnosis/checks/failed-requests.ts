@@ -6,6 +6,7 @@ import { isMemoryFull } from '../../../../protocol/memory-full.ts'
 import { describeReason } from '../../../../protocol/rejection.ts'
 import { aclName } from '../../../../security/acl/acl-codes.ts'
 import { counted, listed } from '../../../../util/format.ts'
+import { SESSION_ERRORS } from '../../../capture/routine.ts'
 import { errorReferences } from '../../../protocol-reference/errors.ts'
 import type { ConnectionHistory } from '../../history/connection-history.ts'
 import { type Failure, SERIES_GAP_MS } from '../../history/failures.ts'
@@ -44,11 +45,18 @@ import {
 } from './rejection-advice.ts'
 
 /** A transient error is a problem once it has recurred for this time, in ms. */
-const PERSISTENT_MS = 5000
+export const PERSISTENT_MS = 5000
 /** Time in ms in which a client reacts to an error, for example by creating a topic. */
 export const REACTION_MS = 2000
 /** Fewer attempts can come from a client that only checks for a topic, or that exits. */
 const MIN_ATTEMPTS = 3
+/** The general meaning of these errors would mislead, because Kafka uses them for many invalid requests. */
+const GENERIC_ERRORS: readonly string[] = [
+  'INVALID_REQUEST',
+  'UNKNOWN_SERVER_ERROR',
+  'UNSUPPORTED_VERSION',
+]
+const RECORDED_CAUSE = 'The broker rejected the request for the reason that the evidence names.'
 const REPLACED = 'A later client from that address works, which can be the same application.'
 const UNRECOGNIZED = `A later client from that address works, but it can be another application. The problem ends ${PROBLEM_MS / 60_000} minutes after the last failure.`
 
@@ -132,6 +140,8 @@ function ruleIn(failure: Failure, evidence: Evidence): RuleName | undefined {
   const rule = ruleOf(failure)
   const { mistake, connection, topic = '' } = failure
   if (mistake !== undefined) return 'invalid-request'
+  // `pendingOffsets` reports the transaction.
+  if (failure.rejection?.reason?.kind === 'pending-offset') return undefined
   // `controllerClients` reports a client that requests the APIs of a broker there.
   if (rule === 'unsupported-version' && connection.controllerPort !== undefined) return undefined
   // The same error code reports a group of another type.
@@ -145,7 +155,9 @@ function ruleIn(failure: Failure, evidence: Evidence): RuleName | undefined {
   const isNewerEpoch = failure.error === 'UNKNOWN_LEADER_EPOCH' && topicExists(failure, evidence)
   if (isNewerEpoch && evidence.history.wasDeleted(topicOf(failure, evidence)!))
     return 'recreated-topic'
-  if (rule === 'not-authorized' && failure.rejection?.reason) return 'failed-request'
+  const { kind = 'not-authorized' } = failure.rejection?.reason ?? {}
+  if (rule === 'not-authorized' && kind !== 'not-authorized' && !failure.denial)
+    return 'failed-request'
   // The same error code reports an unknown partition.
   return rule === 'missing-topic' && topicExists(failure, evidence) ? 'failed-request' : rule
 }
@@ -175,6 +187,10 @@ function isConclusive(rule: RuleName, failure: Failure, evidence: Evidence): boo
     case 'no-coordinator':
       return lastMs - sinceMs >= PERSISTENT_MS
   }
+  // A correct client opens a new session after the first error.
+  if (SESSION_ERRORS.includes(error!)) return hasReacted && failure.streak >= MIN_ATTEMPTS
+  // An acknowledgement also fails after a leader change or an expired lock, and the next fetch succeeds.
+  if (error === 'INVALID_RECORD_STATE') return hasReacted
   if (error === undefined || !isTransient(error)) return true
   if (api === 'Produce') return nowMs - sinceMs >= PERSISTENT_MS
   return lastMs - sinceMs >= PERSISTENT_MS && nowMs - lastMs < SERIES_GAP_MS
@@ -282,7 +298,10 @@ function detailOf({
   if (hasRepeatedNonce) return 'the client repeats its nonce'
   if (error === 'MESSAGE_TOO_LARGE' && batch && rejection?.reason?.kind !== 'expansion-too-large')
     return `${counted(batch.records, 'record')} in ${batch.bytes} bytes`
-  if (rejection?.reason) {
+  // The text of the failure already has the topic, and a denial follows below.
+  const isRedundant =
+    rejection?.reason?.kind === 'unknown-topic' || denial !== undefined || isMemoryFull(detail)
+  if (rejection?.reason && !(isRedundant && error !== undefined)) {
     const parts = [detail, describeReason(rejection.reason), rejection.mistake]
     return parts
       .filter((part) => part !== undefined)
@@ -314,8 +333,7 @@ function hintFor(rule: RuleName, failure: Failure, evidence: Evidence): string {
   if (rule === 'recreated-topic' && hasUnnamedId(failure, evidence))
     return ` It has not used the current id of ${listed(possibleTopics(failure, evidence))}.`
   if (failure.error !== 'UNKNOWN_TOPIC_OR_PARTITION' || topic === undefined) return ''
-  if (rule !== 'missing-topic')
-    return ` The topic has ${counted(evidence.topics.get(topic)?.length ?? 0, 'partition')}.`
+  if (rule !== 'missing-topic') return ''
   const names = [...evidence.topics.keys()]
   const similar = names.find((name) => isMisspelling(topic, name)) ?? nearestName(topic, names)
   return similar === undefined ? '' : ` The similar topic \`${similar}\` exists.`
@@ -337,7 +355,9 @@ function adviceFor(
   if (rule === 'producer-fenced' && history.connections.some(hasEndedEarlier)) return ENDED_EPOCH
   const advice = rejection?.reason && adviceForReason(rejection.reason)
   if (rule !== 'failed-request') return advice
-  const cause = isMemoryFull(failure.detail) ? failure.detail : errorReferences[error]?.meaning
+  const isGeneric = rejection?.reason !== undefined && GENERIC_ERRORS.includes(error)
+  const meaning = isGeneric ? RECORDED_CAUSE : errorReferences[error]?.meaning
+  const cause = isMemoryFull(failure.detail) ? failure.detail : meaning
   return { title: `Request failed with ${error}`, ...(cause && { cause }), ...advice }
 }
 

@@ -96,6 +96,27 @@ const ADVICE: { readonly [Kind in RejectionReason['kind']]?: Advice } = {
     remedy:
       'Before Produce version 12, send AddPartitionsToTxn before the first write of each transaction.',
   },
+  'session-epoch': {
+    title: 'Session epoch is wrong',
+    cause: 'Each request of a session must have the epoch after that of the previous one.',
+    remedy:
+      'Increment the epoch after each response. After this error, open a new session with the epoch 0.',
+  },
+  'unknown-fetch-session': {
+    title: 'Fetch session does not exist',
+    cause: 'The client keeps sending a session id that this broker does not have.',
+    remedy: 'After this error, send a full fetch with the session id 0 and the epoch 0.',
+  },
+  'unknown-share-session': {
+    title: 'Share session does not exist',
+    cause:
+      'The member has not opened a session on this broker, or has closed it or its connection.',
+    remedy: 'After this error, send a ShareFetch with the epoch 0 and without acknowledgements.',
+  },
+  'not-acquired': {
+    cause: 'A member can only acknowledge a record while it holds its lock.',
+    remedy: 'Acknowledge each acquired offset once, within `share.record.lock.duration.ms`.',
+  },
 }
 
 /** @returns undefined if the rule's own texts describe the reason */

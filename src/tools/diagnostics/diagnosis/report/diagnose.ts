@@ -24,6 +24,7 @@ import { discardedWrites, unrepeatedWrites } from '../checks/lost-writes.ts'
 import { unlessProcessing } from '../checks/processing.ts'
 import { timedOutTransactions, timestampsInSeconds } from '../checks/producers.ts'
 import { idleMembers, skippedRecords } from '../checks/progress.ts'
+import { pendingOffsets, repeatedPartitions } from '../checks/recorded-reasons.ts'
 import { failedRegistryRequests, listRegistryFailures } from '../checks/registry.ts'
 import { downBrokers, partitionsBelowMinIsr } from '../checks/replication.ts'
 import { shortCommits } from '../checks/short-commits.ts'
@@ -43,9 +44,11 @@ const CHECKS: readonly Check[] = [
   downBrokers,
   partitionsBelowMinIsr,
   blockingTransactions,
+  pendingOffsets,
   timedOutTransactions,
   timestampsInSeconds,
   discardedWrites,
+  repeatedPartitions,
   unrepeatedWrites,
   repeatedJoins,
   expiredSessions,

@@ -1,6 +1,7 @@
 import type { Clocks } from '../../../../env/time/clock.ts'
 import { withTimeout } from '../../../../env/time/clock.ts'
 import { nearestName } from '../../../../metadata/config/nearest-name.ts'
+import { hasError } from '../../../../protocol/response-errors.ts'
 import { partitionName } from '../../../../protocol/topic-partition.ts'
 import { counted, formatDuration, listed } from '../../../../util/format.ts'
 import { OPEN_STATES, transactionListing } from '../../../admin/inspect/transactions.ts'
@@ -8,7 +9,6 @@ import type { CaptureWindow } from '../../../capture/exchange.ts'
 import { isBrokerClientId } from '../../../capture/inter-broker.ts'
 import { isExpectedError } from '../../../capture/routine.ts'
 import type { ClientHistory } from '../../history/client-history.ts'
-import { hasError } from '../../history/failures.ts'
 import type { ShareDeliveries } from '../../inspect/share-deliveries.ts'
 import { transientCause } from '../../journal.ts'
 import type { JournalEntry } from '../../journal-entry.ts'
@@ -185,14 +185,26 @@ function errorResponses({ requests }: ReportSource): readonly string[] {
     const { api, clientId, errors, outcome, faults } = entry
     const isInjected = faults.length > 0
     if (!isInjected && transientCause(entry) !== undefined) continue
-    const unusual = errors.filter((each) => isInjected || !isExpectedError(api, each))
+    const isWrongEpoch = entry.reasons?.some(({ kind }) => kind === 'session-epoch')
+    const unusual = errors.filter(
+      (each) => isInjected || isWrongEpoch || !isExpectedError(api, each),
+    )
     const result = outcome === 'disconnected' ? 'connection closed' : unusual.join(', ')
     if (result === '' || (isBrokerClientId(clientId) && !isInjected)) continue
+    const cause = isInjected ? 'injected' : reasonText(entry)
     lines.push(
-      `${describeRequest(entry, subjectOf(entry, succeededTopics(entry)))}: ${result}${isInjected ? ' (injected)' : ''}`,
+      `${describeRequest(entry, subjectOf(entry, succeededTopics(entry)))}: ${result}${cause ? ` (${cause})` : ''}`,
     )
   }
   return withCounts(lines)
+}
+
+/** Returns the first reason of each error. The line of a request already names an unknown topic. */
+function reasonText({ reasons = [] }: JournalEntry): string {
+  const own = reasons.filter(({ error, kind }) => error !== undefined && kind !== 'unknown-topic')
+  return [...Map.groupBy(own, ({ error }) => error).values()]
+    .map(([first]) => first!.message)
+    .join('; ')
 }
 
 function transientStates({ requests }: ReportSource): readonly string[] {

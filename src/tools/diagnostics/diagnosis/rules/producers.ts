@@ -93,6 +93,14 @@ export const PRODUCER_RULES = {
     remedy:
       'Send the missing records again. After a failed send, create a new producer, and do not overlap the sends of one producer. The problem ends 10 minutes after the last loss.',
   },
+  'repeated-partition': {
+    tone: 'warn',
+    title: 'Request loses data on Apache Kafka',
+    cause:
+      'The request lists a partition more than once. samsa applies every entry, but Apache Kafka drops the records or acknowledgements of all but the last, and returns no error.',
+    remedy:
+      'Send one entry per partition, with all its records or acknowledgements. The problem ends 10 minutes after the last such request.',
+  },
   'write-not-repeated': {
     tone: 'info',
     title: 'Rejected write was not repeated',

@@ -1,0 +1,315 @@
+// The reasons of consumers' rejections reach the log, the journal, the inspector, the report and the diagnosis.
+
+import { type Test, t } from '#tap'
+import type { BrokerOptions, RunningBroker } from '../../../../src/index.ts'
+import { ZERO_UUID } from '../../../../src/protocol/codec/field.ts'
+import { describeExchange } from '../../../../src/tools/capture/explain/story/story.ts'
+import type { Instruments } from '../../../../src/tools/embedded/nodes/instruments.ts'
+import { assertMatch, containing } from '../../../support/assert-match.ts'
+import { type Body, Fixture } from '../../../support/broker-fixture.ts'
+import { diagnoseLater } from '../../../support/problems.ts'
+import { ShareMember } from '../../../support/share-member.ts'
+import { until } from '../../../support/until.ts'
+
+const ACCEPT = 1
+const RENEW = 4
+const LATER_MS = 6000
+const seed = {
+  topics: { jobs: { records: ['a', 'b', 'c', 'd'].map((value) => ({ value })) } },
+  shareGroups: { workers: { offsets: { jobs: 0 } } },
+}
+
+async function setUp(t: Test) {
+  const logged: string[] = []
+  const log = (_fields: object, message: string) => void logged.push(message)
+  const logger = { debug: () => {}, info: log, warn: log, error: log } as BrokerOptions['logger']
+  const fixture = await Fixture.start(t, { seed, logger })
+  const { broker } = fixture
+  instrumentsOf(broker).recording.begin()
+  const client = fixture.client('shop')
+  const { topicId } = (await client.request('Metadata', 12, { topics: [{ name: 'jobs' }] }))
+    .topics[0]
+  const fetch = (fields: object = {}, partition: object = {}, id = topicId): Promise<Body> => {
+    const partitions = [{ partition: 0, fetchOffset: 0, partitionMaxBytes: 1000, ...partition }]
+    const topics = [{ topicId: id, partitions }]
+    return client.request('Fetch', 17, { topics, forgottenTopicsData: [], ...fields })
+  }
+  /** Each entry has the ranges of one partition, as `[first, last, type]`. */
+  const shareFetch = (fields: object, ...entries: number[][][]): Promise<Body> => {
+    const partitions = entries.map((ranges) => ({
+      partitionIndex: 0,
+      acknowledgementBatches: ranges.map(([firstOffset, lastOffset, ...acknowledgeTypes]) => ({
+        firstOffset,
+        lastOffset,
+        acknowledgeTypes,
+      })),
+    }))
+    const member = { groupId: 'workers', memberId: 'anna', shareSessionEpoch: 1 }
+    const limits = { maxWaitMs: 0, minBytes: 1, maxBytes: 1000, maxRecords: 10, batchSize: 10 }
+    const topics = [{ topicId, partitions }]
+    return client.request('ShareFetch', 2, {
+      ...member,
+      ...limits,
+      topics,
+      forgottenTopicsData: [],
+      ...fields,
+    })
+  }
+  const member = new ShareMember(client, 'workers', 'anna', ['jobs'])
+  await member.join()
+  const acquire = () => member.fetch({ maxWaitMs: 5000 })
+  const rejectionsLogged = () => logged.filter((line) => /^(Rejected|Accepted)/.test(line))
+  return { fixture, broker, client, fetch, shareFetch, acquire, rejectionsLogged }
+}
+
+type Stage = Awaited<ReturnType<typeof setUp>>
+
+const instrumentsOf = (broker: RunningBroker): Instruments =>
+  (broker as unknown as { parts: { instruments: Instruments } }).parts.instruments
+
+function inspected(broker: RunningBroker) {
+  const exchange = instrumentsOf(broker).recording.capture.exchanges.at(-1)!
+  return describeExchange(exchange, { topicName: (topic) => topic })
+}
+
+async function repeat(times: number, send: () => Promise<unknown>): Promise<void> {
+  for (let i = 0; i < times; i++) await send()
+}
+
+const MISTAKES: [name: string, reason: string, make: (stage: Stage) => Promise<unknown>][] = [
+  [
+    'a repeated fetch session epoch',
+    'expected session epoch 2, but received 1',
+    async ({ fetch }) => {
+      const { sessionId } = await fetch({ sessionEpoch: 0 })
+      await repeat(4, () => fetch({ sessionId, sessionEpoch: 1 }))
+    },
+  ],
+  [
+    'a repeated share session epoch',
+    'expected session epoch 2, but received 1',
+    async ({ acquire, shareFetch }) => {
+      await acquire()
+      await repeat(4, () => shareFetch({}))
+    },
+  ],
+  [
+    'overlapping acknowledgements in a ShareFetch',
+    'firstOffset must be after the end of the previous range (2), but is 1',
+    async ({ acquire, shareFetch }) => {
+      await acquire()
+      await shareFetch({}, [
+        [0, 2, ACCEPT],
+        [1, 3, ACCEPT],
+      ])
+    },
+  ],
+  [
+    'an offset in two ranges',
+    'the member acknowledges offset 2, which has just been acknowledged',
+    async ({ acquire, shareFetch }) => {
+      await acquire()
+      await shareFetch({}, [
+        [0, 2, ACCEPT],
+        [2, 3, ACCEPT],
+      ])
+    },
+  ],
+  [
+    'an exclusive last offset',
+    'lastOffset must be at most 3, the last offset that the group has acquired, but is 4',
+    async ({ acquire, shareFetch }) => {
+      await acquire()
+      await shareFetch({}, [[0, 4, ACCEPT]])
+    },
+  ],
+  [
+    'a renewal that also fetches',
+    'minBytes must be 0 with isRenewAck',
+    async ({ acquire, shareFetch }) => {
+      await acquire()
+      await shareFetch({ isRenewAck: true }, [[0, 3, RENEW]])
+    },
+  ],
+  [
+    'a ShareFetch before the assignment',
+    'fetch it only after a heartbeat has assigned it',
+    ({ shareFetch }) => shareFetch({ groupId: 'other', shareSessionEpoch: 0, maxWaitMs: 5000 }, []),
+  ],
+  [
+    'a first heartbeat with the epoch 1',
+    'group billing does not exist, but the request has the epoch 1',
+    ({ client }) =>
+      client.request('ConsumerGroupHeartbeat', 1, {
+        groupId: 'billing',
+        memberId: 'anna',
+        memberEpoch: 1,
+      }),
+  ],
+  [
+    'an unknown isolation level',
+    'isolationLevel must be 0 or 1, but is 2',
+    ({ fetch }) => fetch({ isolationLevel: 2 }),
+  ],
+  [
+    'an offset beyond the log',
+    "offset 9 is outside the log's range of 0 to 4",
+    ({ fetch }) => fetch({}, { fetchOffset: 9 }),
+  ],
+]
+
+for (const [name, reason, make] of MISTAKES) {
+  t.test(`${name} has its reason everywhere`, async (t) => {
+    const stage = await setUp(t)
+    const { broker, rejectionsLogged } = stage
+    await make(stage)
+    const expected = containing(reason)
+    assertMatch(t, broker.journal.entries().at(-1)!.reasons, [{ message: expected }])
+    assertMatch(t, rejectionsLogged(), [expected])
+    t.match(inspected(broker).causes[0], expected)
+    t.match(await broker.report(), expected)
+    const { problems } = await diagnoseLater(broker, 2 * LATER_MS)
+    assertMatch(t, problems, [{ findings: [{ text: expected }] }])
+    t.notMatch(problems[0]!.cause, /bug in the broker/)
+  })
+}
+
+t.test('each topic id of a Fetch has its own reason', async (t) => {
+  const { broker, client } = await setUp(t)
+  const partitions = [{ partition: 0, fetchOffset: 0, partitionMaxBytes: 1 }]
+  const topics = [ZERO_UUID, 'ESIzRFVmd4iZqrvM3e7_EA'].map((topicId) => ({ topicId, partitions }))
+  await client.request('Fetch', 17, { topics, forgottenTopicsData: [] })
+  t.strictSame((await diagnoseLater(broker)).recentFailures.map(({ detail }) => detail).sort(), [
+    'no topic has the id ESIzRFVmd4iZqrvM3e7_EA',
+    'topicId must be the id that Metadata returns, but is the zero UUID',
+  ])
+})
+
+t.test('a session error is no problem, unless the client repeats it', async (t) => {
+  const { broker, fetch } = await setUp(t)
+  await repeat(2, () => fetch({ sessionId: 5, sessionEpoch: 1 }))
+  const { problems, recentFailures } = await diagnoseLater(broker, LATER_MS)
+  t.strictSame(problems, [])
+  assertMatch(t, recentFailures, [{ detail: /no fetch session 5/ }])
+  await fetch({ sessionId: 5, sessionEpoch: 1 })
+  assertMatch(t, (await diagnoseLater(broker, LATER_MS)).problems, [
+    { title: 'Fetch session does not exist' },
+  ])
+  await until(async () => {
+    await fetch({ sessionEpoch: 0 })
+    return (await diagnoseLater(broker, LATER_MS)).problems.length === 0
+  })
+})
+
+t.test('correct requests and lookups are not logged', async (t) => {
+  const { fixture, broker, client, fetch, acquire, shareFetch, rejectionsLogged } = await setUp(t)
+  await fixture.createTopic('orders', 2)
+  await client.produce({ jobs: [0], orders: [1, 0] })
+  await fetch()
+  await acquire()
+  await shareFetch({}, [
+    [0, 1, ACCEPT],
+    [2, 3, ACCEPT],
+  ])
+  t.notOk(broker.journal.entries().some(({ reasons }) => reasons))
+  const admin = fixture.client('admin')
+  await admin.request('Metadata', 12, {
+    topics: [{ name: 'none' }],
+    allowAutoTopicCreation: false,
+  })
+  await admin.request('DescribeGroups', 6, { groups: ['none'] })
+  await t.rejects(fixture.createTopic('orders'))
+  t.strictSame(rejectionsLogged(), [])
+  t.strictSame((await diagnoseLater(broker, LATER_MS)).problems, [])
+})
+
+const REPETITIONS: Record<string, (stage: Stage) => Promise<unknown>> = {
+  Produce: ({ client }) => client.produce({ jobs: [0, 0, 0] }),
+  ShareFetch: async ({ acquire, shareFetch }) => {
+    await acquire()
+    await shareFetch({}, [[0, 0, ACCEPT]], [[1, 1, ACCEPT]], [[2, 2, ACCEPT]])
+  },
+}
+
+for (const [api, send] of Object.entries(REPETITIONS)) {
+  t.test(`a partition with several entries in a ${api} succeeds, and is a problem`, async (t) => {
+    const stage = await setUp(t)
+    const { broker, rejectionsLogged, client } = stage
+    await send(stage)
+    const expected =
+      /partition 0 has 3 entries in the request, and Apache Kafka applies only the last/
+    assertMatch(t, broker.journal.entries().at(-1), {
+      errors: [],
+      reasons: [{ message: expected, topic: 'jobs' }],
+    })
+    assertMatch(t, rejectionsLogged(), [expected])
+    assertMatch(t, inspected(broker), { tone: 'warn', causes: [expected] })
+    t.match(await broker.report(), expected)
+    await client.produce({ jobs: [0] })
+    assertMatch(t, (await diagnoseLater(broker)).problems, [
+      { rule: 'repeated-partition', name: 'shop' },
+    ])
+    t.strictSame((await diagnoseLater(broker, 11 * 60_000)).problems, [])
+    await broker.reset()
+    t.strictSame((await diagnoseLater(broker)).problems, [])
+  })
+}
+
+t.test('a batch size of 0 acquires each record once', async (t) => {
+  const { shareFetch } = await setUp(t)
+  const { responses } = await shareFetch(
+    { shareSessionEpoch: 0, batchSize: 0, maxWaitMs: 5000 },
+    [],
+  )
+  assertMatch(t, responses[0].partitions[0].acquiredRecords, [
+    { firstOffset: 0, lastOffset: 3, deliveryCount: 1 },
+  ])
+})
+
+t.test('a transaction with only offsets is named while it blocks a consumer', async (t) => {
+  const { fixture, broker, client } = await setUp(t)
+  const { producerId, producerEpoch } = await fixture.initTransactions('invoices')
+  const producer = { transactionalId: 'invoices', producerId, producerEpoch }
+  const topics = [
+    {
+      name: 'jobs',
+      partitions: [{ partitionIndex: 0, committedOffset: 1n }],
+      partitionIndexes: [0],
+    },
+  ]
+  await client.request('TxnOffsetCommit', 5, { ...producer, groupId: 'billing', topics })
+  await client.request('OffsetFetch', 7, { groupId: 'billing', topics, requireStable: true })
+  t.strictSame((await diagnoseLater(broker)).problems, [])
+  const [failure] = instrumentsOf(broker).histories()[0]!.failures.all
+  Object.assign(failure!, { sinceMs: failure!.sinceMs - LATER_MS })
+  assertMatch(t, (await diagnoseLater(broker)).problems, [
+    {
+      rule: 'blocking-transaction',
+      name: 'invoices',
+      groups: ['billing'],
+      remedy: /fence invoices/,
+    },
+  ])
+  await client.request('EndTxn', 5, { ...producer, committed: true })
+  t.strictSame((await diagnoseLater(broker)).problems, [])
+})
+
+t.test('a reason never quotes a password, and is short', async (t) => {
+  const { broker, client } = await setUp(t)
+  const alter = async (
+    resourceType: number,
+    resourceName: string,
+    configs: Record<string, string>,
+  ) => {
+    const entries = Object.entries(configs).map(([name, value]) => ({ name, value }))
+    await client.request('AlterConfigs', 2, {
+      resources: [{ resourceType, resourceName, configs: entries }],
+    })
+    return broker.journal.entries().at(-1)!.reasons![0]!.message
+  }
+  t.match(await alter(4, '', { 'ssl.key.password': 'secret' }), /^see the message of the response/)
+  t.match(
+    await alter(2, 'jobs', { 'retention.ms': 'x'.repeat(5000) }),
+    /^Invalid value x{200,300}…$/,
+  )
+})
