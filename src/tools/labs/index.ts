@@ -27,6 +27,7 @@ import { replication } from './experiments/replication.ts'
 import { retention } from './experiments/retention.ts'
 import { retries } from './experiments/retries.ts'
 import { serialization } from './experiments/serialization.ts'
+import { shareGroups } from './experiments/share-groups.ts'
 import { transactions } from './experiments/transactions.ts'
 import { versions } from './experiments/versions.ts'
 import type { Chapter, Lab } from './lab.ts'
@@ -36,7 +37,10 @@ import { PAGE_CACHE, THROUGHPUT } from './terminal-labs.ts'
 export const chapters: readonly Chapter[] = [
   { title: 'First steps', labs: [basics, serialization] },
   { title: 'Producers', labs: [keys, order, noKey, buffer, batching] },
-  { title: 'Consumers', labs: [longPolling, offsets, lag, assignors, rebalance, heartbeats] },
+  {
+    title: 'Consumers',
+    labs: [longPolling, offsets, lag, assignors, rebalance, heartbeats, shareGroups],
+  },
   { title: 'Replication', labs: [replication, acks, minInsync, durability, THROUGHPUT] },
   { title: 'Delivery', labs: [retries, delivery, transactions] },
   { title: 'Storage', labs: [retention, compaction, PAGE_CACHE] },
