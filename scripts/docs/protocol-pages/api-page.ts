@@ -14,6 +14,7 @@ import {
 import { fieldTable } from './fields.ts'
 import { errorLink, fileOf, prose, table } from './markdown.ts'
 import { ruleLink } from './rule-page.ts'
+import { SHARE_CONSUMER_APIS } from './share-consumer-page.ts'
 import { errorRows } from './transaction-errors.ts'
 
 export const isEmpty = ({ min, max }: Versions): boolean => max < min
@@ -61,7 +62,7 @@ ${fieldTable(response.fields, all, reference.response.fields, page)}
 
 ## Errors
 
-${errorsText(usual)}${transactionText(api)}
+${errorsText(usual)}${clientTableText(api)}
 
 ## Example
 
@@ -117,7 +118,10 @@ function errorsText(usual: readonly string[][]): string {
   return `${table(['error', 'meaning'], usual)}\n\n${general}`
 }
 
-function transactionText({ name }: Api): string {
+function clientTableText({ name }: Api): string {
+  if (SHARE_CONSUMER_APIS.includes(name)) {
+    return ' [Share consumers](share-consumers.md#errors) has the action for each error.'
+  }
   if (!errorRows.some(({ apis }) => apis.includes(name))) return ''
   return ' A transactional client follows [the table for transactions](exactly-once.md#errors).'
 }

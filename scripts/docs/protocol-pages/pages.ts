@@ -10,6 +10,7 @@ import { errorPage, legacyMessageTable, messageSections, recordBatchTable } from
 import { exactlyOncePage } from './exactly-once-page.ts'
 import { fileOf, prose, table } from './markdown.ts'
 import { rulePage } from './rule-page.ts'
+import { shareConsumerPage } from './share-consumer-page.ts'
 import * as intros from './texts.ts'
 
 /** Renders the pages of docs/protocol, by file name. */
@@ -20,6 +21,7 @@ export async function protocolPages(): Promise<ReadonlyMap<string, string>> {
   pages.set('types.md', intros.types)
   pages.set('rules.md', await rulePage(intros.rules))
   pages.set('exactly-once.md', exactlyOncePage())
+  pages.set('share-consumers.md', shareConsumerPage())
   pages.set('terms.md', await termPage())
   pages.set('conversations.md', await conversationPage())
   pages.set(

@@ -9,11 +9,15 @@ If you are new to the protocol, start with [message encoding](types.md) and [hea
 client's traffic with the same descriptions, start samsa and open its console. [\`samsa decode\`](../guides/study/decode.md) annotates
 captured bytes, and generated the examples on these pages.
 
+Test a client with [\`--profile strict\`](../guides/testing/production.md). The default profile avoids the transient errors and the empty first responses
+of a new Apache Kafka broker, which every client must handle.
+
 | page | contents |
 | --- | --- |
 | [conversations](conversations.md) | the request flows for producing, consuming and authenticating |
 | [rules](rules.md) | how clients and brokers behave: sequence numbers, fetch offsets and sessions, rebalances, transactions, index files |
 | [exactly-once processing](exactly-once.md) | the loop of a transactional client, and its action after each error of each API |
+| [share consumers](share-consumers.md) | the loop of a share group member, its shutdown, and its action after each error |
 | [terms](terms.md) | a glossary: epoch, coordinator, high watermark and more |
 | [types](types.md) | integers, strings, arrays, compact types, tagged fields |
 | [headers](headers.md) | request and response headers |

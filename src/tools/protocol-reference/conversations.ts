@@ -145,12 +145,17 @@ export const conversations: readonly Conversation[] = [
     about: 'Several consumers read the same partition, like workers on a queue.',
     steps: [
       ['FindCoordinator', 'Finds the group coordinator.'],
-      ['ShareGroupHeartbeat', 'Joins the group and receives an assignment.'],
-      ['ShareFetch', 'Acquires records under a time-limited lock.'],
+      ['ShareGroupHeartbeat', 'Joins the group. A later heartbeat receives the assignment.'],
+      ['ShareFetch', 'Opens a share session, and acquires records under a time-limited lock.'],
       [
         'ShareAcknowledge',
         'Acknowledges the records. Acknowledgements can also be sent with the next ShareFetch.',
       ],
+      [
+        'ShareAcknowledge',
+        'Closes the session with the epoch -1, which releases the remaining records.',
+      ],
+      ['ShareGroupHeartbeat', 'Leaves the group with the epoch -1.'],
     ],
   },
   {

@@ -129,6 +129,11 @@ export const RECORDED_STEPS: Readonly<Record<string, readonly RecordedStep[]>> =
     ['produce', 'a base offset [INVALID_RECORD]: Produce v13'],
     ['produce', 'too few records [INVALID_RECORD]: Produce v13'],
     ['produce', 'a wrong last offset [INVALID_RECORD]: Produce v13'],
+    [
+      'client-mistakes',
+      'an uncompressed second record with the offset delta 5 [NONE]: Produce v11',
+    ],
+    ['client-mistakes', 'after two entries [NONE]: Fetch v12', { highWatermark: 1 }],
     ['produce', 'a control batch [INVALID_RECORD]: Produce v13'],
     ['produce', 'keyless [INVALID_RECORD]: Produce v11', { batchIndex: 1 }],
     ['protocol-rules', 'small records in a large batch [MESSAGE_TOO_LARGE]: Produce v11'],
@@ -417,6 +422,30 @@ export const RECORDED_STEPS: Readonly<Record<string, readonly RecordedStep[]>> =
       'share-fetch',
       'a: RECORD_LIMIT, 1 records in batches of 1: ShareFetch v2',
       { firstOffset: 0, lastOffset: 0 },
+    ],
+    [
+      'client-mistakes',
+      'b: after the connection of a has closed: ShareFetch v2',
+      { firstOffset: 2, deliveryCount: 2 },
+    ],
+    ['client-mistakes', 'a: on a new connection [SHARE_SESSION_NOT_FOUND]: ShareFetch v2'],
+    ['client-mistakes', 'a: after leaving [NONE]: ShareAcknowledge v2'],
+    ['client-mistakes', 'a: before the assignment [UNKNOWN_SERVER_ERROR]: ShareFetch v2'],
+    ['client-mistakes', 'a: only the later record: ShareFetch v2', { firstOffset: 1 }],
+  ],
+  'Acknowledgements of share groups': [
+    ['client-mistakes', 'a: an exclusive end [INVALID_REQUEST]: ShareAcknowledge v2'],
+    [
+      'client-mistakes',
+      'a: ranges that share an offset [INVALID_RECORD_STATE]: ShareAcknowledge v2',
+    ],
+    ['client-mistakes', 'a: two records and a marker: ShareFetch v2', { lastOffset: 2 }],
+    ['client-mistakes', 'a: a record as a gap [NONE]: ShareAcknowledge v2'],
+    ['client-mistakes', 'a: renews and fetches [INVALID_REQUEST]: ShareFetch v2'],
+    [
+      'client-mistakes',
+      'b: the records that remain: ShareFetch v2',
+      { firstOffset: 0, deliveryCount: 2 },
     ],
     [
       'share-acknowledge',

@@ -6,6 +6,7 @@ import { authorization } from './authorization.ts'
 import { authorizationChanges } from './authorization-changes.ts'
 import { autoCreation } from './auto-creation.ts'
 import { brokerConfigurations } from './broker-configs.ts'
+import { clientMistakes } from './client-mistakes.ts'
 import { clientQuotas } from './client-quotas.ts'
 import { clientTelemetry, unwantedTelemetry } from './client-telemetry.ts'
 import { compressed } from './compressed.ts'
@@ -150,6 +151,7 @@ export const scripts: readonly Script[] = [
   shareHistories,
   shareDeadLetters,
   shareEdges,
+  clientMistakes,
   groupEdges,
   logEdges,
   configEdges,

@@ -8,6 +8,7 @@ import type { Script } from './script.ts'
 const SLOW = [
   'acl-rules',
   'authorization',
+  'client-mistakes',
   'consumer-rebalances',
   'consumer-static',
   'exactly-once',

@@ -20,7 +20,8 @@ export const texts: ApiTexts = {
     'TOPIC_AUTHORIZATION_FAILED',
   ],
   request: {
-    memberId: 'The member id, which the client generates at startup and keeps.',
+    memberId:
+      'The member id, which the client generates at startup and keeps. It has at most 36 characters, like a UUID.',
     memberEpoch: 'The current member epoch. 0 joins the group, and -1 leaves it.',
     rackId: RACK_IF_CHANGED,
     subscribedTopicNames: 'The subscribed topic names. Null if unchanged.',
@@ -29,7 +30,7 @@ export const texts: ApiTexts = {
     memberId: 'The member id.',
     memberEpoch: NEXT_MEMBER_EPOCH,
     assignment:
-      'The partitions assigned to the member. Other members can be assigned the same partitions. Null if unchanged.',
+      'The partitions assigned to the member. Other members can be assigned the same partitions. Null if unchanged. It is empty in the first response of a new group.',
     topicPartitions: 'The assigned partitions, by topic.',
   },
 }

@@ -122,7 +122,7 @@ export const records = {
   },
   SHARE_SESSION_NOT_FOUND: {
     meaning: 'The share session was not found.',
-    cause: 'The session was closed, or the broker restarted.',
+    cause: 'The session or the connection that opened it was closed, or the broker restarted.',
     reaction: 'The client opens a new session.',
   },
   INVALID_SHARE_SESSION_EPOCH: {

@@ -43,7 +43,7 @@ export const shareGroupExamples: Examples = {
       memberId: MEMBER,
       memberEpoch: 1,
       heartbeatIntervalMs: 5000,
-      assignment: { topicPartitions: [{ topicId: ORDERS, partitions: [0] }] },
+      assignment: { topicPartitions: [] },
     },
   ),
   ShareGroupDescribe: example(

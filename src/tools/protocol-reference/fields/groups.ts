@@ -50,7 +50,8 @@ export const share: FieldTexts = {
   acknowledgementBatches: 'Acknowledgements of previously acquired records, by offset range.',
   acknowledgeTypes:
     'The acknowledgement types. 0: gap (no record), 1: accept, 2: release for redelivery, 3: reject without redelivery, 4: renew the acquisition lock. Either one value for the whole range, or one for each offset.',
-  isRenewAck: 'Whether any acknowledgement has the type renew (4).',
+  isRenewAck:
+    'Whether any acknowledgement has the type renew (4). In a ShareFetch, `maxWaitMs`, `minBytes`, `maxBytes` and `maxRecords` must then be 0.',
   acquisitionLockTimeoutMs:
     'The duration of the acquisition lock in milliseconds. Records that are not acknowledged in time are redelivered.',
   deliveryCount: 'The number of delivery attempts.',

@@ -105,8 +105,19 @@ export const groups: RuleChapter = {
       apis: ['ShareFetch', 'ShareAcknowledge'],
       text: [
         'A ShareFetch with epoch 0 opens a session, and must have no acknowledgements. Each later ShareFetch or ShareAcknowledge increases the same epoch by 1, and -1 closes the session. After INVALID_SHARE_SESSION_EPOCH or SHARE_SESSION_NOT_FOUND, start again with epoch 0.',
+        'A session also ends when the connection that opened it closes. The end of a session releases its records. Leaving the group with ShareGroupHeartbeat releases nothing.',
+        'Fetch a partition only after a heartbeat has assigned it. Until the group has had that assignment, the error is UNKNOWN_SERVER_ERROR. With `share.auto.offset.reset=latest`, the first ShareFetch fixes the start, so records that are written between the assignment and that request are skipped.',
         'The response has whole batches. Deliver only the offsets in `acquiredRecords`.',
-        'Acknowledged ranges must be in ascending order without overlaps, and have either one type or one for each offset. Otherwise the error is INVALID_REQUEST. Records that another member has acquired get INVALID_RECORD_STATE.',
+      ],
+    },
+    {
+      title: 'Acknowledgements of share groups',
+      apis: ['ShareFetch', 'ShareAcknowledge'],
+      text: [
+        'Acknowledged ranges include `lastOffset`, must be in ascending order, and have either one type or one for each offset. Otherwise the error is INVALID_REQUEST. A record that the member does not hold gets INVALID_RECORD_STATE, and so does a range that starts at the last offset of the previous one.',
+        '`acquiredRecords` also includes transaction markers. Acknowledge each acquired offset that has no record with the type 0. Otherwise it is acquired again after its lock expires, and the group keeps a lag. The type 0 for a real record discards it without an error.',
+        'A ShareFetch with `isRenewAck` must have 0 in `maxWaitMs`, `minBytes`, `maxBytes` and `maxRecords`. Otherwise the error is INVALID_REQUEST.',
+        'List each partition once, with all its ranges. Apache Kafka applies only the last entry of a partition, and returns no error.',
       ],
     },
   ],

@@ -31,6 +31,8 @@ export const producing: RuleChapter = {
           'It is not a control batch.',
           'In a compacted topic, every record has a key. `recordErrors` lists those that have none.',
         ],
+        'The `offsetDelta` of each record must be its index in the batch. The broker does not check that in an uncompressed batch, and consumers then receive wrong offsets.',
+        'List each partition once. Apache Kafka appends only the last entry of a partition, and returns no error.',
         '`max.message.bytes` limits the whole batch after compression, not each record. A larger batch gets MESSAGE_TOO_LARGE. One that exceeds `segment.bytes` gets RECORD_LIST_TOO_LARGE.',
       ],
     },

@@ -58,7 +58,7 @@ export const transactions: RuleChapter = {
       title: 'Delayed requests',
       apis: ['EndTxn', 'TxnOffsetCommit', 'InitProducerId'],
       text: [
-        'A request without a response can still arrive after its retry, even during the next transaction. In transaction version 2, it has an old epoch, and is rejected.',
+        'A request without a response can still arrive after its retry, even during the next transaction. In transaction version 2, it has an old epoch, and is rejected. A partition learns the new epoch only from the marker, so Apache Kafka can still accept a batch directly after the response to EndTxn, and read_committed consumers then receive it. Wait for every Produce response before you send EndTxn.',
         'In versions 0 and 1, it becomes part of the next transaction, without an error for the producer. A delayed abort loses records, and a delayed commit or TxnOffsetCommit can duplicate them. Therefore, if any request of a transaction had no response, end that transaction as usual, and then send InitProducerId with the current id and epoch. Start the next transaction with the new epoch, and sequence numbers from 0. The Java client does not take this precaution.',
       ],
     },
