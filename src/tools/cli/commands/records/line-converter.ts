@@ -49,20 +49,22 @@ export async function lineConverter(
   return async (block, records) => {
     const texts = new PackedRecords()
     splitter.split(block, shared, texts)
-    const rows = texts
-      .rows()
-      .map((row) => ({ ...texts.recordAt(row), line: texts.positionOf(row) }))
-      .filter(({ value }) => !omitsBlankLines || !isBlank(value))
+    const all = texts.rows().map((row) => texts.recordAt(row))
+    const kept = texts.rows().filter((row) => !omitsBlankLines || !isBlank(all[row]!.value))
+    const rows = kept.map((row) => all[row]!)
     try {
       const textKeys = rows.map(({ key }) => key)
       const keys = splitter.hasKeys ? await serializeKeys(textKeys) : textKeys
       const values = await serializeValues(rows.map(({ value }) => value))
-      for (const [row, { line, ...record }] of rows.entries()) {
-        records.add({ ...record, key: keys[row] ?? null, value: values[row] ?? null }, line)
+      for (const [row, record] of rows.entries()) {
+        records.add(
+          { ...record, key: keys[row] ?? null, value: values[row] ?? null },
+          texts.positionOf(kept[row]!),
+        )
       }
     } catch (error) {
       if (!(error instanceof InvalidValueError)) throw error
-      throw new InvalidValueError(rows[error.index]!.line, error.message)
+      throw new InvalidValueError(texts.positionOf(kept[error.index]!), error.message)
     }
   }
 }

@@ -291,6 +291,7 @@ t.test('options override the binding, and those for reading also write', async (
     /cannot be used with/,
   )
   await t.rejects(produce('{}', '--proto-path', '.'), /--proto-path requires/)
+  await t.rejects(produce('--file', file('a.txt', '\n{}\n\n{"x":1}\n')), /line 4/)
   await t.rejects(produce('{"x":1}'), /event\.proto.*--skip-schemas/)
   await t.rejects(
     broker.topic('events').produce({ value: { x: 1 } }),
@@ -397,6 +398,26 @@ t.test('without a visible registry, the last value shows that a topic has a sche
   await samsa(broker, 'produce', 'pay', 'a', '--skip-schemas')
   for (const topic of ['longs', 'hashes', 'texts', 'new'])
     t.strictSame((await samsa(broker, 'produce', topic, 'a')).notices, [], topic)
+})
+
+t.test('a user without access to the registry cannot add plain values to its topic', async (t) => {
+  await using broker = await startBroker({
+    users: { reader: 'secret', writer: 'secret' },
+    acls: [
+      { user: 'reader', allow: ['read', 'write', 'describe'], topic: 'pay' },
+      { user: 'writer', allow: ['write', 'describe'], topic: 'pay' },
+    ],
+    seed: {
+      schemas: { 'pay-value': { versions: [{ schema: '"int"' }] } },
+      topics: { pay: { records: [{ value: 1 }] } },
+    },
+  })
+  const produceAs = (user: string) => {
+    const login = `security.protocol=SASL_PLAINTEXT\nsasl.mechanism=PLAIN\nsasl.username=${user}\nsasl.password=secret`
+    return samsa(broker, 'produce', 'pay', '2', '--command-config', file('login.properties', login))
+  }
+  await t.rejects(produceAs('reader'), /schema id 1, but this user can read no schema registry/)
+  t.strictSame((await produceAs('writer')).notices, [], 'a user without Read is not stopped')
 })
 
 t.test(
