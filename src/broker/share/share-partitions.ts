@@ -33,6 +33,8 @@ export interface InspectedProgress {
   readonly progress: ShareProgress
   /** If false, `progress` shows where the group would start now. */
   readonly hasStarted: boolean
+  /** The offset that `share.auto.offset.reset` has selected, unless the progress was loaded. */
+  readonly resetOffset?: number | undefined
 }
 
 /** Called for records that a share group has completed, before they are removed. */
@@ -56,6 +58,7 @@ export class SharePartitions {
   /** Number of acknowledged records, by `AcknowledgeType`. */
   readonly acknowledged = new Map<number, number>()
   readonly #groups = new Map<string, Map<string, SharePartition>>()
+  readonly #resetOffsets = new WeakMap<SharePartition, number>()
   private readonly options: SharePartitionsOptions
 
   constructor(options: SharePartitionsOptions) {
@@ -121,7 +124,12 @@ export class SharePartitions {
     isInitialized: boolean,
   ): Promise<InspectedProgress> {
     const known = this.get(groupId, id)
-    if (known !== undefined) return { progress: known.progress, hasStarted: true }
+    if (known !== undefined)
+      return {
+        progress: known.progress,
+        hasStarted: true,
+        resetOffset: this.#resetOffsets.get(known),
+      }
     const { persister, replicas } = this.options
     const replica = replicas.partition(id.topic, id.partition)
     const { leaderEpoch } = replica
@@ -134,7 +142,7 @@ export class SharePartitions {
       }
     }
     const start = await this.#resetOffset(replica, this.settingsOf(groupId))
-    return { progress: new InFlightRecords(start), hasStarted: false }
+    return { progress: new InFlightRecords(start), hasStarted: false, resetOffset: start }
   }
 
   /** Evicts a group that has no sessions left on this broker. */
@@ -187,7 +195,7 @@ export class SharePartitions {
     const { clocks, persister, replicas, deadLetters } = this.options
     const settings = this.settingsOf(groupId)
     const onChange = (): void => replicas.purgatory.checkAndComplete(replica)
-    const partition = new SharePartition({
+    const partition: SharePartition = new SharePartition({
       groupId,
       topicId: id.topicId,
       partition: id.partition,
@@ -195,7 +203,11 @@ export class SharePartitions {
       persister,
       clock: clocks.logical,
       settings,
-      resetOffset: () => this.#resetOffset(replica, settings),
+      resetOffset: async () => {
+        const offset = await this.#resetOffset(replica, settings)
+        this.#resetOffsets.set(partition, offset)
+        return offset
+      },
       writeDeadLetters: async (ranges) => {
         const { deadLetterTopic, copiesRecords } = settings
         const source = { groupId, ...id, replica: copiesRecords ? replica : undefined }

@@ -14,7 +14,11 @@ export type MemberPeer = Readonly<Pick<Peer, 'hasEnded' | 'clientClosedMs'>>
 
 /** An event whose cause the client's error code does not show. */
 export interface GroupIncident {
-  readonly kind: 'disconnected-member' | 'session-expired' | 'inconsistent-protocol'
+  readonly kind:
+    | 'disconnected-member'
+    | 'absent-member'
+    | 'session-expired'
+    | 'inconsistent-protocol'
   readonly text: string
   readonly memberId?: string | undefined
   readonly ageMs: number

@@ -256,7 +256,7 @@ export class MemberConnections {
       const session = this.services.context.timers.progress(sessionTimer(group, memberId))
       if (state.members.has(memberId) || session === undefined) continue
       const text = `${describeWait(group, memberId, session)}: it has sent no request since this broker loaded the group`
-      this.incidents.add(group, 'disconnected-member', text)
+      this.incidents.add(group, 'absent-member', text, memberId)
     }
   }
 

@@ -86,7 +86,6 @@ export class Capture {
   #lastNumber = 0
   #gaps: readonly CaptureGap[] = []
   #stoppedMs: number | undefined
-  #lastDroppedMs = 0
   #evictions: Evictions = {}
   /** The highest number of an evicted exchange that was not routine. */
   #lastEvicted = 0
@@ -136,12 +135,7 @@ export class Capture {
     const start = Math.max(after, this.#lastEvicted, this.#gaps.at(-1)?.after ?? 0)
     const isRunning = this.#stoppedMs === undefined
     const all = isRunning ? this.exchanges.filter(({ number }) => number > start) : []
-    const completeSinceMs = Math.max(
-      all[0]?.atMs ?? nowMs,
-      this.#lastDroppedMs,
-      this.#evictions.routineUntilMs ?? 0,
-    )
-    return { exchanges: all.filter((each) => !isToController(each)), completeSinceMs, nowMs }
+    return { exchanges: all.filter((each) => !isToController(each)), nowMs }
   }
 
   /** Starts a gap. Call it when the listeners are detached, and miss the pending responses. */
@@ -238,7 +232,6 @@ export class Capture {
     } else {
       this.onlyCounted++
       connection.missing = 'any'
-      this.#lastDroppedMs = nowMs
     }
     this.#end(conversation.enqueue(frame, content, exchange), 'silent')
   }

@@ -105,7 +105,5 @@ export interface Evictions {
 export interface CaptureWindow {
   /** Oldest first. */
   readonly exchanges: readonly Exchange[]
-  /** Time since which no request is missing because of a gap, sampling or eviction. */
-  readonly completeSinceMs: number
   readonly nowMs: number
 }

@@ -26,7 +26,7 @@ const BROKER_APIS: ReadonlySet<string | undefined> = new Set([
 ])
 /** The client ids of brokers, which also send requests that clients can send. */
 const BROKER_CLIENT_ID =
-  /^(raft-client-\d+|(broker|controller)-\d+-to-controller|broker-\d+-(fetcher-\d+|consumed-topics|txn-marker-sender|add-partitions-to-txn-manager|share-(offsets|persister)))$/
+  /^(raft-client-\d+|(broker|controller)-\d+-to-controller|broker-\d+-(fetcher-\d+|consumed-topics|shutdown|txn-marker-sender|add-partitions-to-txn-manager|share-(offsets|persister)))$/
 /** The first version of AddPartitionsToTxn that is reserved for brokers (KIP-890). */
 const BROKER_ADD_PARTITIONS_VERSION = 4
 

@@ -9,6 +9,7 @@ import type { BrokerFinder } from '../capture/sender.ts'
 import type { Brokers } from '../cluster-client/brokers.ts'
 import type { HasFault } from '../diagnostics/diagnosis/evidence/evidence.ts'
 import type { LocalEvidence } from '../diagnostics/diagnosis/evidence/local-group-state.ts'
+import type { ClientHistory } from '../diagnostics/history/client-history.ts'
 import type { Journal } from '../diagnostics/journal-entry.ts'
 import type { TopicBindings } from '../record-io/schemas/topic-binding.ts'
 import type { SchemaRegistry } from '../schema-registry/registry.ts'
@@ -49,6 +50,8 @@ export interface ConsoleContext {
   readonly recording: Recording
   /** Looks up a fetch session on a broker in this process. */
   readonly fetchSession?: KnownSession
+  /** Returns the histories of the clients whose requests pass through this process. */
+  readonly histories: () => readonly ClientHistory[]
   readonly localEvidence?: () => LocalEvidence
   readonly journal?: Journal
   /** Starts the journal if it is off. It adds overhead to each request. */

@@ -25,6 +25,7 @@ function consoleContext(context: ControlContext): ConsoleContext {
   const running = () => context.nodes.filter(({ isRunning }) => isRunning)
   const { clusterParts } = context
   const local = new LocalCluster(context)
+  const histories = () => context.nodes.map(({ history }) => history)
   return {
     brokers: context.running,
     admin: context.admin,
@@ -55,12 +56,8 @@ function consoleContext(context: ControlContext): ConsoleContext {
       const node = running().find(({ nodeId }) => nodeId === broker)
       return node && sessionIn(node.running.services, id)
     },
-    localEvidence: () =>
-      localEvidence(
-        context.running(),
-        context.deliveries,
-        context.nodes.map(({ history }) => history),
-      ),
+    histories,
+    localEvidence: () => localEvidence(context.running(), context.deliveries, histories()),
     journal: context.journal,
     startJournal: context.record,
     shareRecords: (groupId, query) => context.broker.shareGroup(groupId).records(query),

@@ -1,7 +1,7 @@
 // Attributes connections to group members. A Fetch request names no member, most clients fetch on a
 // separate connection, and default clients share one client id. This file has the rules for waits,
-// resets, the tap, the console and the diagnosis's checks. Their evidence comes from live requests
-// (`FetchWatch`) or from a capture. The diagnosis's sentences about clients have their own rules,
+// resets, the diagram and the diagnosis's checks. Their evidence comes from live requests
+// (`FetchWatch`) or from the history. The sentences and the console's client table have their own rules,
 // in `diagnosis/activity/consumer-runs.ts`.
 
 /** The APIs that maintain group membership. */

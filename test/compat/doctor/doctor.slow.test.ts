@@ -56,7 +56,6 @@ const EXPECTED = [
   'transaction-timed-out:transaction:bad_forgotten',
   'unacknowledged-write:topic:bad_acks',
   'unowned-partition:group:bad_shared',
-  'unsupported-codec:group:bad_snappy',
 ]
 
 async function start(t: Test, ...args: string[]) {

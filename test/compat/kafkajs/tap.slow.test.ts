@@ -1,4 +1,4 @@
-import { Kafka, type KafkaConfig } from 'kafkajs'
+import { Kafka, type KafkaConfig, logLevel } from 'kafkajs'
 import { t } from '#tap'
 import { silentLogger } from '../../../src/env/logger.ts'
 import { systemNetwork } from '../../../src/env/net/node-network.ts'
@@ -7,6 +7,7 @@ import { startBroker, startCluster } from '../../../src/index.ts'
 import { Capture } from '../../../src/tools/capture/capture.ts'
 import { Tap } from '../../../src/tools/capture/tap/tap.ts'
 import { openTap } from '../../../src/tools/cli/commands/traffic/open-tap.ts'
+import { assertMatch } from '../../support/assert-match.ts'
 import { clientOf, producerOf, readAll, unique } from '../../support/clients/kafkajs.ts'
 
 const RECORDS = 60
@@ -101,4 +102,50 @@ t.test('clients authenticate through a TLS tap, also after a broker outage', asy
     'the console authenticates with the credentials of the tap',
   )
   t.equal((await fetch(new URL('api/groups', page))).status, 401)
+})
+
+t.test('the console of a tap describes its clients, and reports their errors', async (t) => {
+  const small = { configs: { 'max.message.bytes': 1000 } }
+  const seed = { topics: { orders: { records: [{ value: 'old' }] }, small, large: {} } }
+  const broker = await startBroker({ seed })
+  const [host, port] = broker.bootstrapServers.split(':')
+  const tap = await openTap({
+    upstream: [{ host: host!, port: Number(port) }],
+    properties: new Map(),
+    listen: { host: '127.0.0.1', port: 0 },
+    consolePort: 0,
+    logger: silentLogger,
+  })
+  const kafkaOf = (clientId: string) =>
+    new Kafka({ clientId, brokers: [`127.0.0.1:${tap.address.port}`], logLevel: logLevel.NOTHING })
+  const [shop, bulk] = [producerOf(kafkaOf('shop')), producerOf(kafkaOf('bulk'))]
+  const consumer = kafkaOf('billing').consumer({ groupId: 'billers', maxWaitTimeInMs: 100 })
+  t.teardown(async () => {
+    await Promise.all([shop, bulk, consumer].map((each) => each.disconnect()))
+    await tap.close()
+    await broker.close()
+  })
+  await Promise.all([shop, bulk, consumer].map((each) => each.connect()))
+  await consumer.subscribe({ topic: 'orders' })
+  await consumer.run({ eachMessage: async () => {} })
+  await broker.waitForAssignment('billers')
+  await shop.send({ topic: 'orders', acks: 0, messages: [{ value: 'a' }, { value: 'b' }] })
+  await t.rejects(shop.send({ topic: 'small', messages: [{ value: 'x'.repeat(2000) }] }))
+  await bulk.send({ topic: 'large', messages: [{ value: 'x'.repeat(300_000) }] })
+  await broker.waitForProcessed('billers')
+  const overview = await (await fetch(new URL('api/clients', tap.consoleUrl))).json()
+  assertMatch(t, overview, {
+    problems: [{ id: 'record-too-large:topic:small' }],
+    hints: [],
+    clients: [
+      { name: 'shop', hasProblem: true, sentences: [{ text: /^wrote 2 records to orders/ }] },
+      {
+        name: 'billing',
+        groups: ['billers'],
+        lag: 0,
+        sentences: [{ text: /^received 2 records from orders: it started at the end/ }],
+      },
+      { name: 'bulk', sentences: [{ text: /^wrote at least 1 record.*may be incomplete/ }] },
+    ],
+  })
 })

@@ -29,6 +29,16 @@ import {
 const RELEASE = 2
 const NO_RESTART = { retry: { retries: 0, restartOnFailure: async () => false } }
 
+async function crashTwice(
+  stage: Stage,
+  options: { eachMessage?: EachMessageHandler },
+): Promise<void> {
+  for (let i = 0; i < 2; i++) {
+    const consumer = await stage.consume({ ...NO_RESTART, ...options })
+    await new Promise((resolve) => consumer.on(consumer.events.CRASH, resolve))
+  }
+}
+
 /** Starts a librdkafka consumer of `orders`. */
 function member(stage: Stage, settings: readonly string[] = [], groupId = 'billing'): Program {
   const all = ['auto.offset.reset=earliest', 'heartbeat.interval.ms=200', ...settings]
@@ -250,16 +260,6 @@ export const CONSUMER_CASES: Cases = {
       await stage.consume({ topic: 'emails', groupId: 'mailer' })
     }
   },
-  'unsupported-codec': async (stage) => {
-    const broker = await stage.start(committedAt(RECORDS))
-    await stage.kcat('-P -t orders -z snappy', `${'x'.repeat(500)}\n`).ended
-    await stage.consume(NO_RESTART)
-    return async () => {
-      kafkajs.CompressionCodecs[CompressionType.SNAPPY] = () => ({ decompress: uncompress })
-      await stage.consume()
-      await broker.waitForProcessed('billing', 'orders')
-    }
-  },
   'consumer-loop': async (stage) => {
     const broker = await stage.start()
     const options = {
@@ -276,16 +276,26 @@ export const CONSUMER_CASES: Cases = {
       await broker.waitForCommit(ODD_NAME, { topic: 'orders', partition: 0, offset: RECORDS })
     }
   },
-  'abandoned-batch': async (stage) => {
-    const broker = await stage.start(committedAt(2))
-    for (let i = 0; i < 2; i++) {
-      const consumer = await stage.consume({ ...NO_RESTART, eachMessage: failAtOffset2 })
-      await new Promise((resolve) => consumer.on(consumer.events.CRASH, resolve))
-    }
-    return async () => {
-      await stage.consume()
-      await broker.waitForProcessed('billing', 'orders')
-    }
+  'abandoned-batch': {
+    'a corrected handler': async (stage) => {
+      const broker = await stage.start(committedAt(2))
+      await crashTwice(stage, { eachMessage: failAtOffset2 })
+      return async () => {
+        await stage.consume()
+        await broker.waitForProcessed('billing', 'orders')
+      }
+    },
+    'a codec': async (stage) => {
+      const broker = await stage.start(committedAt(RECORDS))
+      await stage.kcat('-P -t orders -z snappy', `${'x'.repeat(500)}\n`).ended
+      await crashTwice(stage, {})
+      return async (problem) => {
+        stage.t.match(problem.remedy, /handler or deserializer.*CompressionCodecs/)
+        kafkajs.CompressionCodecs[CompressionType.SNAPPY] = () => ({ decompress: uncompress })
+        await stage.consume()
+        await broker.waitForProcessed('billing', 'orders')
+      }
+    },
   },
   'commit-one-short': {
     'a higher commit': shortCommit(false),

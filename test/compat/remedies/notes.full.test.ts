@@ -13,12 +13,10 @@ t.jobs = 4
 
 t.test('a slow worker is distinguished from a paused consumer', async (t) => {
   const stage = new Stage(t)
-  const broker = await stage.start()
+  await stage.start()
   await stage.produce({ messages: Array.from({ length: 200 }, () => ({ value: 'x' })) })
   await stage.consume({ groupId: 'slow', eachMessage: () => sleep(500) }, { clientId: 'slow' })
   await stage.consume({ groupId: 'paused', eachMessage: async ({ pause }) => void pause() })
-  // The console's first page starts the capture, which has its own check of fetches.
-  await (await fetch(`${broker.controlUrl}/console/api/clients`)).json()
   await stage.find('not-fetching', 'notes')
   const { problems, notes } = await stage.diagnose()
   t.strictSame(

@@ -109,6 +109,8 @@ for (const [client, command] of Object.entries(CLIENTS)) {
     t.strictSame(
       activity.map(({ group, text }) => `${group}: ${text.split(';')[0]}`),
       expected,
+      'the counts and starts',
+      { sentences: activity.flatMap(({ text, details }) => [text, ...details]) },
     )
   })
 }

@@ -2,6 +2,7 @@ import type { NetworkSocket } from '../../../env/net/network.ts'
 import type { Clock, Timer } from '../../../env/time/clock.ts'
 import { nextTick } from '../../../env/time/machine-time.ts'
 import type { FrameListener } from '../../../network/frame-listener.ts'
+import type { Peer } from '../../../network/handler.ts'
 import { newPeer } from '../../../network/peer.ts'
 import { FrameReporter } from './frame-reporter.ts'
 import { ResponseForwarder, type ResponseForwarderOptions } from './response-forwarder.ts'
@@ -33,6 +34,8 @@ export class TappedConnection {
   readonly #connecting = new AbortController()
   readonly #responses: ResponseForwarder
   #reporter: FrameReporter | undefined
+  #peer: Peer | undefined
+  #hasBrokerEnded = false
   private readonly client: NetworkSocket
   private readonly options: TappedOptions
 
@@ -77,6 +80,7 @@ export class TappedConnection {
     this.#broker = broker
     const { listener, number } = this.options
     const peer = newPeer({ local: broker.remote, remote: client.remote, number })
+    this.#peer = peer
     this.#reporter = new FrameReporter(peer, listener, (request) => this.#responses.expect(request))
     broker.start({
       onData: (bytes) => {
@@ -121,10 +125,13 @@ export class TappedConnection {
   /** Half-closes the broker connection so that queued client data is still delivered. */
   #clientEnded(): void {
     this.#hasClientEnded = true
+    if (this.#peer && !this.#hasBrokerEnded)
+      this.#peer.clientClosedMs = this.options.clock.monotonicMs()
     this.#broker?.end()
   }
 
   #brokerEnded(): void {
+    this.#hasBrokerEnded = true
     this.#responses.end()
     if (!this.#hasClientEnded) nextTick(() => this.#reporter?.dropped(this.#responses))
     this.client.end()

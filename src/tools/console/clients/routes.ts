@@ -25,10 +25,13 @@ export function clientsRoutes(monitor: ProblemMonitor): readonly Route<ConsoleCo
   const inputOf = async (context: ConsoleContext): Promise<ClientsInput> => {
     const { brokers, recording } = context
     recording.keepAlive()
-    const { evidence, diagnosis } = await monitor.observe()
+    const observation = await monitor.observe()
     await names.renew(brokers)
-    const background = names.background(evidence.capture.exchanges, context.fetchSession)
-    return { ...evidence, diagnosis, gaps: recording.capture.gaps, background }
+    const background = names.background(
+      observation.evidence.capture.exchanges,
+      context.fetchSession,
+    )
+    return { ...observation, gaps: recording.capture.gaps, background }
   }
   return [
     // For `samsa doctor`. It starts neither the capture nor the journal, which slow down requests.
@@ -59,7 +62,9 @@ export function clientsRoutes(monitor: ProblemMonitor): readonly Route<ConsoleCo
       path: '/exchanges/{number}/why-empty',
       handle: async ({ context, params }) => {
         const input = await inputOf(context)
-        const fetch = input.capture.exchanges.find(({ number }) => number === Number(params.number))
+        const fetch = input.evidence.capture.exchanges.find(
+          ({ number }) => number === Number(params.number),
+        )
         if (fetch?.api !== 'Fetch')
           throw notFound(
             `Request ${params.number} is not a Fetch request that was captured since the last gap`,

@@ -22,6 +22,9 @@ export interface ClusterFault {
   readonly text: string
 }
 
+export const isInjectedOutage = ({ kind, nodeId }: ClusterFault): boolean =>
+  nodeId !== undefined && ['down', 'paused', 'isolated', 'fenced'].includes(kind)
+
 export function clusterFaults(parts: ClusterParts): readonly ClusterFault[] {
   const inactive = parts.nodes
     .filter(({ isRunning, isPaused }) => !isRunning || isPaused)

@@ -29,7 +29,7 @@ export class DiagramFrames {
   constructor(context: ConsoleContext, onClose: () => void) {
     this.context = context
     this.watcher = new Watcher(context, onClose)
-    this.#traffic = new Traffic(context.recording.capture, context.fetchSession)
+    this.#traffic = new Traffic(context)
     this.#remote = new RemoteCluster(context)
     this.#selector = new PartitionSelector(context.local, (topic, partition) =>
       this.#traffic.activityOf(topic, partition),
@@ -57,7 +57,7 @@ export class DiagramFrames {
     this.#traffic.attribute(described, partitions)
     const shown = described.slice(0, MAX_GROUPS)
     const groups = await withProgress(shown, partitions, this.#traffic, (all) => this.#lags(all))
-    const active = this.#traffic.clients(topics)
+    const active = this.#traffic.clients(topics, background)
     const clients = active
       .slice(0, MAX_CLIENTS)
       .sort((a, b) => b.role.localeCompare(a.role) || a.clientId.localeCompare(b.clientId))

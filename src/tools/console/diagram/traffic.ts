@@ -1,10 +1,8 @@
+import { ApiKey } from '../../../protocol/api-keys.ts'
 import { hasVersion } from '../../../protocol/codec/message.ts'
-import { FetchRequest } from '../../../protocol/schema/fetch.ts'
 import { ProduceRequest } from '../../../protocol/schema/produce.ts'
 import { partitionName, type TopicPartition } from '../../../protocol/topic-partition.ts'
 import type { Capture } from '../../capture/capture.ts'
-import type { Exchange } from '../../capture/exchange.ts'
-import type { KnownSession } from '../../capture/explain/story/fetch-sessions.ts'
 import { readRequest } from '../../capture/explain/story/reading.ts'
 import type { Background } from '../../capture/explain/story/sentence.ts'
 import { describeObserved } from '../../capture/explain/story/story.ts'
@@ -14,7 +12,9 @@ import {
   type FetchingConnection,
   rivalsOf,
 } from '../../diagnostics/attribution.ts'
-import { memberIdOf } from '../../diagnostics/diagnosis/evidence/group-exchanges.ts'
+import { HistoryView, isOpen } from '../../diagnostics/diagnosis/evidence/history-view.ts'
+import type { ConnectionHistory } from '../../diagnostics/history/connection-history.ts'
+import type { ConsoleContext } from '../context.ts'
 import { type Boxes, classify, type Flow, requestOf } from './flows.ts'
 import type { DiagramClient, DiagramRequest } from './model.ts'
 import { RecentMap } from './recent-map.ts'
@@ -30,51 +30,56 @@ const MAX_PARTITIONS = 2000
 const VISIBLE_MS = { producer: 120_000, consumer: 10_000 }
 /** Half-life in ms of a topic's activity. */
 const HALF_LIFE_MS = 10_000
+const COMMITS = [ApiKey.OffsetCommit, ApiKey.TxnOffsetCommit]
 /** The repeated requests of group members, which are drawn for each connection. */
 const MEMBER_APIS = /Fetch$|Heartbeat$|^OffsetCommit$/
 
-/** The observed use of one client connection. */
+/** The current use of one client connection. */
 interface Usage extends FetchingConnection {
-  readonly connection: Exchange['connection']
-  groupIds: ReadonlySet<string>
-  readonly memberIds: RecentMap<string, true>
-  partitions: ReadonlySet<string>
-  /** Arrival time of its last Fetch. */
-  fetchedMs: number
+  readonly connection: ConnectionHistory
+  /** The fetch offsets, by partition name. */
+  readonly offsets: ReadonlyMap<string, number>
+  readonly fetchedTopics: ReadonlySet<string>
   sender?: AssignedMember | undefined
   isStandalone?: boolean
   /** Whether its partitions have more readers than owners with its client id. */
   isSurplus?: boolean
-  readonly roles: Map<DiagramClient['role'], DiagramClient>
-  readonly topics: RecentMap<string, true>
-  /** The last fetch offset, by partition name. */
-  readonly positions: RecentMap<string, { readonly offset: number; readonly number: number }>
 }
 
-/** Derives the clients, their positions and the latest requests from the capture. */
+/** Takes the clients and their positions from the history, and the latest requests from the capture. */
 export class Traffic {
   readonly #flows = new RecentMap<string, Flow>(MAX_FLOWS)
   readonly #summaries = new WeakMap<Flow, NonNullable<DiagramRequest['summary']>>()
-  readonly #connections = new RecentMap<string, Usage>(MAX_CONNECTIONS)
+  /** By connection id. */
+  #connections = new Map<string, Usage>()
   /** By `TOPIC:` and by `TOPIC:PARTITION`. */
   readonly #activity = new RecentMap<string, { score: number; atMs: number }>(2 * MAX_PARTITIONS)
   /** The client ids that have been group members. Their last fetches outlast the membership. */
   readonly #members = new RecentMap<string, number>(MAX_CONNECTIONS)
-  /** The number of each group's last commit request. */
-  readonly #commits = new RecentMap<string, number>(MAX_CONNECTIONS)
   /** Each member's assignment, and the time at which it was first seen. */
   #assignments = new Map<string, { readonly names: string; readonly sinceMs: number }>()
   #revision = 0
   private readonly capture: Capture
-  private readonly session: KnownSession | undefined
+  private readonly context: ConsoleContext
 
-  constructor(capture: Capture, session: KnownSession | undefined) {
-    this.capture = capture
-    this.session = session
+  constructor(context: ConsoleContext) {
+    this.context = context
+    this.capture = context.recording.capture
   }
 
-  /** Reads the exchanges that changed since the last call. */
+  /** The time on the clock of the histories. */
+  get #nowMs(): number {
+    return this.context.recording.clock.monotonicMs()
+  }
+
+  /** Reads the history, and the exchanges that changed since the last call. */
   update(background: Background): void {
+    const { topicName } = background
+    const recent = new HistoryView(this.context.histories(), topicName).connections
+      .filter(({ lastMs }) => this.#nowMs - lastMs < VISIBLE_MS.producer)
+      .sort((a, b) => b.lastMs - a.lastMs)
+      .slice(0, MAX_CONNECTIONS)
+    this.#connections = new Map(recent.map((each) => [each.id, usageOf(each, topicName)]))
     const lastGap = this.capture.gaps.at(-1)?.after ?? 0
     const changed = this.capture.exchanges.filter(
       (each) => each.number > lastGap && each.revision > this.#revision && each.api !== undefined,
@@ -83,7 +88,6 @@ export class Traffic {
     const series = [
       ...Map.groupBy(changed, ({ connection, api }) => `${connection.id}/${api}`).values(),
     ]
-    const newest = new Set(series.map((each) => each.at(-1)))
     const sample = series
       .flatMap((each) => each.slice(-MAX_PER_SERIES))
       .sort((a, b) => a.revision - b.revision)
@@ -97,7 +101,7 @@ export class Traffic {
       // A pending request is routine until its response shows otherwise.
       if (this.#flows.get(key)?.exchange === exchange) this.#flows.delete(key)
       this.#flows.set(flow.isRoutine ? key : `${key}/${flow.topics[0]}/${exchange.groups[0]}`, flow)
-      if (flow.kind === 'client') this.#noteUsage(flow, background, newest.has(exchange))
+      if (flow.kind === 'client') this.#countActivity(flow, background)
     }
   }
 
@@ -113,7 +117,7 @@ export class Traffic {
 
   /** Attributes the connections to the current members of the groups. */
   attribute(groups: Boxes['groups'], partitions: readonly TopicPartition[]): void {
-    const nowMs = this.capture.nowMs()
+    const nowMs = this.#nowMs
     const drawn = partitions.map(partitionName)
     const members = groups.flatMap(({ groupId, state, members }) =>
       members.map(({ memberId, clientId, assignment }) => {
@@ -132,9 +136,11 @@ export class Traffic {
     )) {
       const named = members.filter((each) => each.clientId === clientId)
       const changedMs = Math.max(...named.map(({ sinceMs }) => sinceMs))
-      const open = all.filter(({ connection }) => !connection.isClosed)
+      const open = all.filter(({ connection }) => isOpen(connection))
       // An earlier Fetch can be the last one of a partition's previous owner.
-      const current = open.filter(({ fetchedMs }) => named.length > 0 && fetchedMs > changedMs)
+      const current = open.filter(
+        ({ connection }) => named.length > 0 && connection.fetchedMs > changedMs,
+      )
       for (const usage of all) {
         const isCurrent = current.includes(usage)
         const competing = isCurrent && named.length > 1 ? current : open
@@ -153,21 +159,23 @@ export class Traffic {
   }
 
   /** Lists the recent producers and the consumers outside the groups, most recent first. */
-  clients(topics: readonly string[]): DiagramClient[] {
-    const nowMs = this.capture.nowMs()
-    const wasMember = ({ clientId, atMs }: DiagramClient) =>
-      atMs - (this.#members.get(clientId) ?? -Infinity) < VISIBLE_MS.consumer
-    const all = [...this.#connections.values()]
-      .filter((usage) => topics.some((topic) => usage.topics.has(topic)))
-      .flatMap(({ roles, isSurplus }) =>
-        [...roles.values()].filter(
-          (each) => each.role === 'producer' || isSurplus || !wasMember(each),
-        ),
-      )
-      .filter((each) => nowMs - each.atMs < VISIBLE_MS[each.role])
+  clients(topics: readonly string[], { topicName }: Background): DiagramClient[] {
+    const all: DiagramClient[] = []
+    for (const { connection, fetchedTopics, isSurplus } of this.#connections.values()) {
+      const { clientId, writes, acks, fetchedMs } = connection
+      const written = [...writes].filter(([topic]) => topics.includes(topicName(topic)))
+      const writtenMs = Math.max(...written.map(([, { lastMs }]) => lastMs))
+      const wasMember = fetchedMs - (this.#members.get(clientId) ?? -Infinity) < VISIBLE_MS.consumer
+      const activeMs = Math.max(fetchedMs, connection.succeededMs[ApiKey.Fetch] ?? -Infinity)
+      all.push({ clientId, role: 'producer', acks, atMs: writtenMs })
+      if ((isSurplus || !wasMember) && topics.some((topic) => fetchedTopics.has(topic)))
+        all.push({ clientId, role: 'consumer', atMs: activeMs })
+    }
+    const visible = all
+      .filter(({ role, atMs }) => this.#nowMs - atMs < VISIBLE_MS[role])
       .sort((a, b) => b.atMs - a.atMs)
-    return [...Map.groupBy(all, ({ role, clientId }) => `${role}/${clientId}`).values()].map(
-      ([last]) => last!,
+    return [...Map.groupBy(visible, ({ role, clientId }) => `${role}/${clientId}`).values()].map(
+      ([last]) => ({ ...last!, atMs: this.capture.nowMs() - (this.#nowMs - last!.atMs) }),
     )
   }
 
@@ -181,13 +189,19 @@ export class Traffic {
     partition: TopicPartition,
     committed: number | undefined,
   ): number | undefined {
-    const [last] = [...this.#connections.values()]
+    const name = partitionName(partition)
+    const all = [...this.#connections.values()]
+    const [last] = all
       .filter(({ sender }) => sender?.groupId === groupId && sender.memberId === memberId)
-      .flatMap(({ positions }) => positions.get(partitionName(partition)) ?? [])
-      .sort((a, b) => b.number - a.number)
+      .filter(({ offsets }) => offsets.has(name))
+      .sort((a, b) => b.connection.fetchedMs - a.connection.fetchedMs)
     if (last === undefined) return undefined
-    const isOvertaken = last.number < (this.#commits.get(groupId) ?? 0)
-    return isOvertaken ? Math.max(last.offset, committed ?? 0) : last.offset
+    const isOvertaken = all.some(
+      ({ groupIds, connection: { succeededMs } }) =>
+        groupIds.has(groupId) &&
+        COMMITS.some((key) => (succeededMs[key] ?? 0) > last.connection.fetchedMs),
+    )
+    return Math.max(last.offsets.get(name)!, (isOvertaken && committed) || 0)
   }
 
   /** @param listsRoutine whether routine requests also get a summary */
@@ -214,72 +228,43 @@ export class Traffic {
       })
   }
 
-  #noteUsage(
+  #countActivity(
     { exchange, topics, fetched, isRoutine, atMs }: Flow,
-    background: Background,
-    isNewest: boolean,
+    { topicName }: Background,
   ): void {
-    const { api, version = 0, connection, groups, request } = exchange
-    const clientId = exchange.clientId ?? ''
-    const usage: Usage = this.#connections.get(connection.id) ?? {
-      clientId,
-      connection,
-      broker: connection.broker,
-      groupIds: new Set(),
-      memberIds: new RecentMap(MAX_CONNECTIONS),
-      partitions: new Set(),
-      fetchedMs: 0,
-      roles: new Map(),
-      topics: new RecentMap(MAX_PARTITIONS),
-      positions: new RecentMap(MAX_PARTITIONS),
-    }
-    this.#connections.set(connection.id, usage)
-    if (groups.length > 0) usage.groupIds = new Set(groups)
-    const memberId = groups.length > 0 && api !== 'TxnOffsetCommit' && memberIdOf(exchange)
-    if (memberId) usage.memberIds.set(memberId, true)
-    if (api?.endsWith('OffsetCommit'))
-      for (const id of groups) this.#commits.set(id, exchange.number)
+    const { api, version = 0, request } = exchange
+    if (isRoutine || (api !== 'Produce' && api !== 'Fetch')) return
     const count = (topic: string, partition?: number) =>
       this.#activity.set(`${topic}:${partition ?? ''}`, {
         score: this.activityOf(topic, partition) + 1,
         atMs,
       })
-    if (api === 'Produce' && hasVersion(ProduceRequest, version)) {
-      const { acks, topicData } = readRequest(ProduceRequest, version, request)
-      for (const { name, topicId, partitionData } of topicData)
-        for (const { index } of partitionData) count(name || background.topicName(topicId), index)
-      usage.roles.set('producer', { clientId, role: 'producer', acks, atMs })
-    } else if (api === 'Fetch' && hasVersion(FetchRequest, version)) {
-      usage.roles.set('consumer', { clientId, role: 'consumer', atMs })
-      for (const { topic, partition } of fetched) count(topic, partition)
-      this.#notePositions(usage, exchange, background, isNewest)
-    } else return
-    for (const topic of topics) {
-      usage.topics.set(topic, true)
-      if (!isRoutine) count(topic)
-    }
+    for (const topic of topics) count(topic)
+    for (const { topic, partition } of fetched) count(topic, partition)
+    if (api !== 'Produce' || !hasVersion(ProduceRequest, version)) return
+    for (const { name, topicId, partitionData } of readRequest(ProduceRequest, version, request)
+      .topicData)
+      for (const { index } of partitionData) count(name || topicName(topicId), index)
   }
+}
 
-  /** An incremental Fetch lists only changes, so the newest one is completed from its session. */
-  #notePositions(
-    usage: Usage,
-    exchange: Exchange,
-    { topicName }: Background,
-    isNewest: boolean,
-  ): void {
-    const { sessionId, topics } = readRequest(FetchRequest, exchange.version!, exchange.request)
-    const session = isNewest ? this.session?.(exchange.connection.broker, sessionId) : undefined
-    const requested = topics.flatMap(({ topic, topicId, partitions }) =>
-      partitions.map(({ partition, fetchOffset }) => ({ topic, topicId, partition, fetchOffset })),
-    )
-    const names = [...(session ?? []), ...requested].map((each) => {
-      const topic = each.topic || topicName(each.topicId)
-      const name = partitionName({ topic, partition: each.partition })
-      usage.topics.set(topic, true)
-      usage.positions.set(name, { offset: each.fetchOffset, number: exchange.number })
-      return name
-    })
-    if (names.length > 0) usage.partitions = new Set(names)
-    usage.fetchedMs = exchange.atMs
+function usageOf(connection: ConnectionHistory, topicName: Background['topicName']): Usage {
+  const { clientId, broker, lookups, fetches } = connection
+  const positions = fetches.positions.map(({ topic, partition, offset, isFetched }) => {
+    return { topic: topicName(topic), partition, offset, isFetched }
+  })
+  const joins = [...lookups.groups].filter(([, { join, offsets }]) => join || offsets.size > 0)
+  return {
+    connection,
+    clientId,
+    broker,
+    groupIds: new Set([...connection.groupIds, ...joins.map(([groupId]) => groupId)]),
+    memberIds: new Set([
+      ...connection.memberIds,
+      ...joins.flatMap(([, { join }]) => join?.shareMemberId ?? []),
+    ]),
+    partitions: new Set(positions.filter(({ isFetched }) => isFetched).map(partitionName)),
+    offsets: new Map(positions.map((each) => [partitionName(each), each.offset])),
+    fetchedTopics: new Set(positions.map(({ topic }) => topic)),
   }
 }

@@ -9,8 +9,7 @@ import {
 } from '../../diagnostics/diagnosis/evidence/group-detail.ts'
 import { totalLag } from '../../diagnostics/diagnosis/evidence/group-lag.ts'
 import type { LocalStateLookup } from '../../diagnostics/diagnosis/evidence/local-group-state.ts'
-import { findingsOf } from '../../diagnostics/diagnosis/report/diagnose.ts'
-import type { Observation } from '../../diagnostics/diagnosis/report/monitor.ts'
+import { findingsOf, type Observation } from '../../diagnostics/diagnosis/report/diagnose.ts'
 import type { Finding } from '../../diagnostics/diagnosis/rules/finding.ts'
 import { describeRows } from '../describe-rows.ts'
 
@@ -95,7 +94,7 @@ export function groupFindings(
   { evidence, diagnosis }: Observation,
 ): readonly Finding[] {
   const isOmitted = evidence.omittedGroups.includes(group.groupId)
-  return isOmitted ? diagnoseGroup(group, evidence.traffic) : findingsOf(diagnosis, group.groupId)
+  return isOmitted ? diagnoseGroup(group, evidence) : findingsOf(diagnosis, group.groupId)
 }
 
 /** A group's progress in one topic. */

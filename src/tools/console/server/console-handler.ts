@@ -11,6 +11,7 @@ import { aboutRoutes } from '../about.ts'
 import { aclRoutes } from '../acls.ts'
 import { captureRoutes } from '../capture/routes.ts'
 import { clientsRoutes } from '../clients/routes.ts'
+import { isInjectedOutage } from '../cluster/faults.ts'
 import { clusterRoutes } from '../cluster/routes.ts'
 import type { ConsoleContext } from '../context.ts'
 import { decodeRoutes } from '../decode/routes.ts'
@@ -68,11 +69,13 @@ function openMonitor(context: ConsoleContext): ProblemMonitor {
     clock: recording.clock,
     journal: () => context.journal?.entries() ?? [],
     source: () => ({
+      histories: context.histories(),
       ...context.localEvidence?.(),
       brokers: context.brokers(),
       wallMs: context.nowMs(),
       capture: recording.capture.window(),
       hasFault,
+      outages: context.clusterFaults?.().filter(isInjectedOutage),
     }),
   })
   recording.closeListeners.add(() => monitor.close())

@@ -19,6 +19,7 @@ import type { DeleteTopicsResponse } from '../../../protocol/schema/delete-topic
 import type { EndTxnRequest } from '../../../protocol/schema/end-txn.ts'
 import type { FetchRequest, FetchResponse } from '../../../protocol/schema/fetch.ts'
 import type { InitProducerIdRequest } from '../../../protocol/schema/init-producer-id.ts'
+import type { JoinGroupRequest } from '../../../protocol/schema/join-group.ts'
 import type { MetadataResponse } from '../../../protocol/schema/metadata.ts'
 import type { ProduceRequest, ProduceResponse } from '../../../protocol/schema/produce.ts'
 import type { ShareFetchResponse } from '../../../protocol/schema/share-fetch.ts'
@@ -71,9 +72,14 @@ export class ClientHistory implements RequestObserver, DecisionObserver {
   /** Whether the option `acls` replaces the ACLs at each start. */
   hasDeclaredAcls = false
   /** Only the first broker of a cluster records these. */
-  readonly registry = new RegistryHistory(() => this.clock.monotonicMs())
+  readonly registry = new RegistryHistory(() => this.#nowMs)
   readonly failures = new RecentFailures()
-  readonly members = new MemberHistories()
+  /** The brokers of a cluster share these, because a group's coordinator can move. */
+  members = new MemberHistories()
+  /** False for a proxy, which other clients can bypass. */
+  seesAllClients = true
+  /** The time in ms by which {@link advance} has moved its clock. */
+  aheadMs = 0
   readonly discardedWrites = new DiscardedWrites(() => this.mayReadLogs())
   readonly rejectedWrites = new RejectedWrites()
   /** By client id, the time at which its last evicted consumer or producer connection had closed. */
@@ -126,9 +132,18 @@ export class ClientHistory implements RequestObserver, DecisionObserver {
     return [...this.#closedOthers, ...this.#closedWriters, ...this.#closedReaders, ...this.#open]
   }
 
+  /** Lets time pass for the history and its diagnosis, but not for the broker. */
+  advance(ms: number): void {
+    this.aheadMs += ms
+  }
+
+  get #nowMs(): number {
+    return this.clock.monotonicMs() + this.aheadMs
+  }
+
   /** Must be called when the broker's contents are replaced. */
   clear(): void {
-    this.origin = { event: 'reset', atMs: this.clock.monotonicMs() }
+    this.origin = { event: 'reset', atMs: this.#nowMs }
     this.failures.clear()
     this.registry.clear()
     this.members.clear()
@@ -146,11 +161,11 @@ export class ClientHistory implements RequestObserver, DecisionObserver {
     this.failures.resolveTopics([...createdTopics, ...deletedTopics].map(({ name }) => name))
     for (const { id, name } of deletedTopics) {
       evictOldest(this.deletedTopics.set(id, name), MAX_DELETED_TOPICS)
-      for (const { fetches } of this.#open) fetches.endReads({ id, name }, this.clock.monotonicMs())
+      for (const { fetches } of this.#open) fetches.endReads({ id, name }, this.#nowMs)
     }
     for (const { topicName: topic, partition, before } of partitions) {
       if (before !== undefined) continue
-      this.createdMs.set(partitionName({ topic, partition }), this.clock.monotonicMs())
+      this.createdMs.set(partitionName({ topic, partition }), this.#nowMs)
       evictOldest(this.createdMs, MAX_NEW_PARTITIONS)
     }
   }
@@ -185,7 +200,8 @@ export class ClientHistory implements RequestObserver, DecisionObserver {
   }
 
   /** Records a consumer's position and subscription before its request waits for records or a rebalance. */
-  received({ apiKey, peer, clientId }: RequestContext, request: unknown): void {
+  received(context: RequestContext, request: unknown): void {
+    const { apiKey, peer, clientId } = context
     if (apiKey === ApiKey.Produce) return
     const isFetch = apiKey === ApiKey.Fetch
     if (isFetch && fetchingReplica(request as FetchRequest) >= 0) return
@@ -195,7 +211,15 @@ export class ClientHistory implements RequestObserver, DecisionObserver {
       this.#sessions.requested(connection.fetches, request as FetchRequest, this.tracking)
       connection.fetches.convertTopics(request as FetchRequest, this.findTopic)
       connection.addFetchRequest(request as FetchRequest, this.tracking)
-    } else connection.lookups.addRequest(apiKey, request, connection.lastMs)
+      return
+    }
+    connection.lookups.addRequest(apiKey, request, connection.lastMs)
+    if (apiKey === ApiKey.JoinGroup) connection.addJoinRequest(request as JoinGroupRequest)
+  }
+
+  /** Records that a request or a response was only partly available. */
+  truncated(peer: Peer): void {
+    this.#connectionOf(peer).hasOmissions = true
   }
 
   fetchesOf(peer: Peer): FetchTracker {
@@ -209,6 +233,7 @@ export class ClientHistory implements RequestObserver, DecisionObserver {
     connection.isNode ||= connection.controllerPort !== undefined && isBrokerApi(apiName(apiKey))
     if (connection.isNode) return
     connection.lastApiKey = apiKey
+    if (apiKey === ApiKey.JoinGroup) connection.pendingJoin = undefined
     connection.principal = context.principal
     connection.hasProduced ||= apiKey === ApiKey.Produce
     connection.maxThrottleMs = Math.max(context.throttleTimeMs, connection.maxThrottleMs)
@@ -341,14 +366,14 @@ export class ClientHistory implements RequestObserver, DecisionObserver {
   }
 
   #connectionOf(peer: Peer): ConnectionHistory {
-    const nowMs = this.clock.monotonicMs()
+    const nowMs = this.#nowMs
     const connection = this.#byPeer.get(peer) ?? this.#opened(peer, nowMs)
     connection.lastMs = nowMs
     return connection
   }
 
   #opened(peer: Peer, nowMs: number): ConnectionHistory {
-    const connection = new ConnectionHistory(this.nodeId, peer.clientAddress, nowMs)
+    const connection = new ConnectionHistory(this.nodeId, peer, nowMs)
     if (this.controllerListeners.includes(peer.listener)) connection.controllerPort = peer.localPort
     this.#byPeer.set(peer, connection)
     this.#open.add(connection)
@@ -359,7 +384,7 @@ export class ClientHistory implements RequestObserver, DecisionObserver {
 
   #closed(connection: ConnectionHistory, peer: Peer): void {
     connection.isClosedByClient = peer.clientClosedMs !== undefined
-    connection.closedMs = this.clock.monotonicMs()
+    connection.closedMs = this.#nowMs
     this.#open.delete(connection)
     const closed = this.#closedSetFor(connection).add(connection)
     if (closed.size > MAX_CLOSED && closed !== this.#closedOthers) {

@@ -1,3 +1,4 @@
+import type { Peer } from '../../../network/handler.ts'
 import {
   HEADER_SIZE,
   MAGIC_V2,
@@ -6,6 +7,7 @@ import {
   recordsCount,
 } from '../../../protocol/records/batch.ts'
 import type { FetchRequest, FetchResponse } from '../../../protocol/schema/fetch.ts'
+import type { JoinGroupRequest } from '../../../protocol/schema/join-group.ts'
 import type { ShareFetchResponse } from '../../../protocol/schema/share-fetch.ts'
 import { bounded, evictOldest } from './bounds.ts'
 import { FetchTracker, type FetchTracking } from './fetch-tracker.ts'
@@ -54,8 +56,14 @@ export class ConnectionHistory {
   readonly succeededMs: (number | undefined)[] = []
   readonly groupIds = new Set<string>()
   readonly memberIds = new Set<string>()
+  /** Its JoinGroup request that has no response yet. The member id can be empty. */
+  pendingJoin:
+    | { readonly groupId: string; readonly memberId: string; readonly atMs: number }
+    | undefined
   transactionalId: string | undefined
   isReadCommitted = false
+  /** The arrival of its latest Fetch. */
+  fetchedMs = NEVER
   /** The time by which a consumer that keeps fetching gets its next response. */
   nextFetchMs = NEVER
   /** By topic name or id. */
@@ -87,14 +95,20 @@ export class ConnectionHistory {
   /** The longest delay that a quota has imposed on it. */
   maxThrottleMs = 0
   predatesReset = false
-  #hasEvictedTopic = false
+  /** Whether a topic was evicted, or a frame was truncated. */
+  hasOmissions = false
   readonly broker: number
+  /** The connection id in the log, the journal and the capture. */
+  readonly id: string
   readonly address: string
+  readonly port: number
   readonly openedMs: number
 
-  constructor(broker: number, address: string, openedMs: number) {
+  constructor(broker: number, peer: Peer, openedMs: number) {
     this.broker = broker
-    this.address = address
+    this.id = peer.connectionId
+    this.address = peer.clientAddress
+    this.port = peer.clientPort
     this.openedMs = openedMs
     this.lastMs = openedMs
   }
@@ -110,12 +124,16 @@ export class ConnectionHistory {
 
   /** Whether it has used more topics or partitions than are recorded. */
   get isIncomplete(): boolean {
-    return this.#hasEvictedTopic || this.fetches.isIncomplete
+    return this.hasOmissions || this.fetches.isIncomplete
   }
 
   addMember(groupId: string, memberId: string): void {
     evictOldest(this.groupIds.add(bounded(groupId)), MAX_NAMES)
     if (memberId !== '') evictOldest(this.memberIds.add(bounded(memberId)), MAX_NAMES)
+  }
+
+  addJoinRequest({ groupId, memberId }: JoinGroupRequest): void {
+    this.pendingJoin = { groupId: bounded(groupId), memberId: bounded(memberId), atMs: this.lastMs }
   }
 
   addWrite(topic: string, partition: number, batch: Buffer): void {
@@ -130,7 +148,7 @@ export class ConnectionHistory {
         records,
         partition,
       })
-      this.#hasEvictedTopic ||= this.writes.size > MAX_NAMES
+      this.hasOmissions ||= this.writes.size > MAX_NAMES
       evictOldest(this.writes, MAX_NAMES)
       return
     }
@@ -144,6 +162,7 @@ export class ConnectionHistory {
     this.isReadCommitted = request.isolationLevel === READ_COMMITTED
     this.minBytes = request.minBytes
     this.maxWaitMs = request.maxWaitMs
+    this.fetchedMs = this.lastMs
     this.waitingSinceMs = this.lastMs
     this.nextFetchMs = this.lastMs + request.maxWaitMs
     this.fetches.requested(request, tracking)
@@ -175,7 +194,7 @@ export class ConnectionHistory {
         for (const { firstOffset, lastOffset } of acquiredRecords)
           count += lastOffset - firstOffset + 1
       }
-      this.#hasEvictedTopic ||= this.acquired.set(topicId, count).size > MAX_NAMES
+      this.hasOmissions ||= this.acquired.set(topicId, count).size > MAX_NAMES
       evictOldest(this.acquired, MAX_NAMES)
     }
   }
@@ -188,7 +207,7 @@ export class ConnectionHistory {
     this.lookups = new LookupHistory()
     this.hasProduced = false
     this.hasUncertainWrite = false
-    this.#hasEvictedTopic = false
+    this.hasOmissions = false
     this.commits = 0
     this.aborts = 0
     this.heldFetches = 0

@@ -20,6 +20,12 @@ const MAX_SUBSCRIBED_TOPICS = 100
 /** The default assignor of kafkajs, which assigns only the topics of the group leader. */
 const KAFKAJS_ASSIGNOR = 'RoundRobinAssigner'
 
+interface Revocation {
+  readonly partitions: readonly TopicPartition[]
+  readonly memberEpoch: number
+  readonly atMs: number
+}
+
 /** One membership in a consumer group, from its first join. Times are monotonic, in ms. */
 export interface MemberHistory {
   readonly groupId: string
@@ -43,6 +49,8 @@ export interface MemberHistory {
   assignments: number
   /** The member epoch and the size of its latest assignment, in the consumer protocol. */
   assignmentVersion?: string
+  /** The partitions that it must release before it gets a new epoch, in the consumer protocol. */
+  revocation?: Revocation | undefined
   /** The group leader at its latest join. */
   leaderId?: string
   /** Its topics. They are recorded only for the assignor of kafkajs. */
@@ -110,7 +118,9 @@ export class MemberHistories {
 
   #senderOf(connection: ConnectionHistory, request: unknown): MemberHistory | undefined {
     const member = this.#joined.get((request as { readonly memberId: string }).memberId)
-    if (member !== undefined) member.connection = connection
+    if (member === undefined || member.connection === connection) return member
+    member.connection = connection
+    connection.addMember(member.groupId, member.memberId)
     return member
   }
 
@@ -166,7 +176,11 @@ export class MemberHistories {
       topic: topicId,
       partitions,
     }))
-    if (assignment === undefined || member === undefined) return
+    if (member === undefined) return
+    if (member.revocation?.memberEpoch !== response.memberEpoch) member.revocation = undefined
+    if (assignment === undefined) return
+    if (response.memberEpoch === memberEpoch)
+      member.revocation ??= revocationOf(member, assignment, memberEpoch)
     // The coordinator repeats the assignment in response to each heartbeat that has all fields.
     const version = `${response.memberEpoch} ${assignment.flatMap((each) => each.partitions).length}`
     if (version !== member.assignmentVersion) assign(member, assignment)
@@ -231,6 +245,19 @@ function assign(member: MemberHistory | undefined, assignment: Assignment): void
   member.hasPartitions = all.length > 0
   if (all.length > 0) member.firstAssignedMs ??= member.assignedMs
   if (all.length > 0) member.assignment = all.slice(0, MAX_ASSIGNED_PARTITIONS)
+}
+
+function revocationOf(
+  member: MemberHistory,
+  next: Assignment,
+  memberEpoch: number,
+): Revocation | undefined {
+  const retained = new Map(next.map(({ topic, partitions }) => [topic, new Set(partitions)]))
+  const owned = member.hasPartitions ? member.assignment : []
+  const partitions = owned.filter(({ topic, partition }) => !retained.get(topic)?.has(partition))
+  return partitions.length > 0
+    ? { partitions, memberEpoch, atMs: member.connection.lastMs }
+    : undefined
 }
 
 function subscriptionIn({ protocols }: JoinGroupRequest): readonly string[] | undefined {

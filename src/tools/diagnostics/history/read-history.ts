@@ -28,6 +28,8 @@ export class ReadHistory {
   repeats = 0
   /** The times of the last {@link LOOP_DELIVERIES} of those returns, oldest first. */
   repeatTimesMs: readonly number[] = []
+  /** Whether no request has listed that offset again, so that only its fetch session has repeated it. */
+  isRepeatedBySession = false
   /** The time of the first fetch. */
   firstMs = NEVER
   /** The time of the first Fetch that no longer included the partition. */
@@ -48,6 +50,8 @@ export class ReadHistory {
   hasOverlap = false
   #deliveredEndOffset = NEVER
   #previousOffset = NEVER
+  /** Whether a request has listed the partition since its last delivery. */
+  #isListed = false
   /** The latest fetch of records that had been delivered. Unlike a repeat, it can start within the last response. */
   #retriedOffset = NEVER
   #retriedMs = NEVER
@@ -90,6 +94,7 @@ export class ReadHistory {
     if (this.startOffset === NEVER || this.succeededMs === NEVER) this.startOffset = offset
     else if (offset < this.#previousOffset || offset > this.nextOffset) this.seekOffset = offset
     this.omittedMs = NEVER
+    this.#isListed = true
     this.#previousOffset = offset
     this.nextOffset = offset
     this.lowestFetchOffset = Math.min(offset, this.lowestFetchOffset)
@@ -126,6 +131,7 @@ export class ReadHistory {
     if (this.firstDeliveredMs === NEVER) this.firstDeliveredMs = nowMs
     this.deliveredOffset = this.fetchOffset
     this.deliveredMs = nowMs
+    this.#isListed = false
   }
 
   #addRetry(nowMs: number): void {
@@ -140,6 +146,7 @@ export class ReadHistory {
       this.repeats = 0
       this.repeatTimesMs = []
     }
+    this.isRepeatedBySession = !this.#isListed && (this.repeats === 0 || this.isRepeatedBySession)
     this.repeats++
     this.repeatTimesMs = [...this.repeatTimesMs, nowMs].slice(-LOOP_DELIVERIES)
   }

@@ -45,6 +45,7 @@ const UNDELIVERED: Delivery = {
 export interface SharedPartition extends TopicIdPartition {
   readonly progress: ShareProgress
   readonly hasStarted: boolean
+  readonly resetOffset?: number | undefined
   readonly leader: BrokerServices
 }
 

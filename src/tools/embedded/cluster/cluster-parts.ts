@@ -11,6 +11,7 @@ import { ControllerServer } from '../../../node/controller-server.ts'
 import { DEFAULT_MEMORY_BYTES, MEMORY_DIRECTORY } from '../../../node/node-properties.ts'
 import { openExecutor } from '../../../node/open-executor.ts'
 import { META_PROPERTIES_FILE } from '../../../storage/file-names.ts'
+import { MemberHistories } from '../../diagnostics/history/member-history.ts'
 import { type LocalBroker, NotRunningError } from '../../diagnostics/local-broker.ts'
 import { FaultyDisk } from '../faults/faulty-disk.ts'
 import { releaseSettings } from '../faults/release-versions.ts'
@@ -55,6 +56,7 @@ export class ClusterParts implements Instrumented {
   readonly view: ClusterView
   /** Called when all brokers or all controllers have failed. A stopped node has not failed. */
   onFailure: (error: Error) => void = () => {}
+  readonly #members = new MemberHistories()
   readonly #failedControllers = new Set<number>()
   readonly #options: ClusterOptions
   readonly #settings: ClusterSettings
@@ -250,6 +252,7 @@ export class ClusterParts implements Instrumented {
       clusterId: () => this.#clusterId,
       innerListener: INTER_BROKER_LISTENER,
       cleanupHold: this.cleanupHold,
+      members: this.#members,
       security: this.security,
       followsLoopback: true,
       onFailure: (error) => {

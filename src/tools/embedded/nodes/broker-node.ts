@@ -20,6 +20,7 @@ import { CleanupGate } from '../../../storage/directories/cleanup-gate.ts'
 import type { TruncationListener } from '../../../storage/log/log.ts'
 import { InProcessTransport } from '../../cluster-client/in-process-transport.ts'
 import { ClientHistory } from '../../diagnostics/history/client-history.ts'
+import type { MemberHistories } from '../../diagnostics/history/member-history.ts'
 import { BrokerFailedError, LocalBroker, NotRunningError } from '../../diagnostics/local-broker.ts'
 import { LazyValidator } from '../../schema-registry/validation/lazy-validator.ts'
 import type { FaultyDisk } from '../faults/faulty-disk.ts'
@@ -43,6 +44,8 @@ export interface BrokerNodeOptions extends NodeConfiguration {
   readonly random?: Random
   /** Its owner decides when the clean-up starts. Otherwise, {@link BrokerNode.admitClients} does. */
   readonly cleanupHold?: CleanupHold | undefined
+  /** The history of the group members, which the brokers of a cluster share. */
+  readonly members?: MemberHistories
   /** Called at each start. */
   readonly network: () => Network
   /** Called at each start, for a new directory. Undefined selects a random id. */
@@ -114,6 +117,7 @@ export class BrokerNode {
       (nameOrId) => this.findTopic(nameOrId),
       entriesOf(this.#properties.get('controller.listener.names')?.toUpperCase()),
     )
+    if (options.members) this.history.members = options.members
     this.history.hasDeclaredAcls = options.security?.hasDeclaredAcls ?? false
   }
 

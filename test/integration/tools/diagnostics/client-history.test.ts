@@ -7,6 +7,7 @@ import { RULES } from '../../../../src/tools/diagnostics/diagnosis/rules/rules.t
 import { ConnectionHistory } from '../../../../src/tools/diagnostics/history/connection-history.ts'
 import { MAX_FAILURES, RecentFailures } from '../../../../src/tools/diagnostics/history/failures.ts'
 import { assertMatch } from '../../../support/assert-match.ts'
+import { newPeer } from '../../../support/broker/data-plane-fixture.ts'
 import { diagnoseLater } from '../../../support/problems.ts'
 import { until } from '../../../support/until.ts'
 
@@ -57,7 +58,7 @@ t.test('the report and lag() both count a partition without an owner', async (t)
 t.test('a client with many failures evicts only its own', async (t) => {
   const failures = new RecentFailures()
   const client = (clientId: string) =>
-    Object.assign(new ConnectionHistory(1, '::1', 0), { clientId })
+    Object.assign(new ConnectionHistory(1, newPeer(), 0), { clientId })
   failures.add(client('quiet'), { detail: 'once' })
   for (let i = 0; i < 3 * MAX_FAILURES; i++) failures.add(client('noisy'), { topic: `topic-${i}` })
   t.equal(failures.all.length, MAX_FAILURES)

@@ -14,7 +14,11 @@ import { MAX_CLOSED } from '../../../../src/tools/diagnostics/history/client-his
 import { assertMatch } from '../../../support/assert-match.ts'
 import { commandLine } from '../../../support/command-line.ts'
 import { diagnoseLater } from '../../../support/problems.ts'
-import { OTHER_METADATA, PROTOCOL_METADATA } from '../../../support/requests/group-requests.ts'
+import {
+  joinBody,
+  OTHER_METADATA,
+  PROTOCOL_METADATA,
+} from '../../../support/requests/group-requests.ts'
 import { addBody, initBody, producerOf } from '../../../support/requests/transaction-requests.ts'
 import { until } from '../../../support/until.ts'
 import { WireClient } from '../../../support/wire-client.ts'
@@ -137,9 +141,9 @@ t.test('a member that stops fetching is noted with its offset', async (t) => {
   await client.fetch(0)
   await client.commit(3)
   t.strictSame((await diagnoseLater(broker)).notes, [])
-  // Simulates a later heartbeat.
-  historyOf(broker).members.all[0]!.connection.lastMs += 60_000
-  assertMatch(t, await diagnoseLater(broker, 60_000), {
+  historyOf(broker).advance(60_000)
+  await client.send(ApiKey.Heartbeat, 1)
+  assertMatch(t, await diagnoseLater(broker), {
     problems: [],
     notes: [
       {
@@ -269,4 +273,27 @@ t.test('the JSON of a client with a sentence has the finding at-end', async (t) 
   assertMatch(t, (await overview(broker)).clients, [
     { sentences: [{}], findings: [{ rule: 'at-end' }] },
   ])
+})
+
+t.test('a pending rebalance names the members that it waits for', async (t) => {
+  const broker = await start(t)
+  const first = await new Client(broker, 'pair').join()
+  const joining = new Client(broker, 'pair').send(ApiKey.JoinGroup, 4, joinBody('pair'))
+  const second = new Client(broker, 'pair')
+  const { memberId } = await joining
+  const joined = second.send(ApiKey.JoinGroup, 4, joinBody('pair', { memberId }))
+  await until(async () => (await broker.group('pair').describe()).members.length === 2)
+  const noteAfter = async (ms: number) =>
+    (await diagnoseLater(broker, ms)).notes.find(({ rule }) => /rebalanc/.test(rule))
+  t.equal((await noteAfter(0))?.rule, 'rebalancing')
+  assertMatch(t, await noteAfter(10_000), {
+    rule: 'long-rebalance',
+    findings: [
+      {
+        text: /pair has waited 10.* s to join\. No JoinGroup request is pending from pair …\S+\.$/,
+      },
+    ],
+  })
+  await first.leave()
+  await joined
 })

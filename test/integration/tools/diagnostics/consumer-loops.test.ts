@@ -18,7 +18,9 @@ t.test('a loop at a compressed batch names the codec, and its remedy skips nothi
   const client = await new Client(broker, 'app').join()
   for (let i = 0; i < 5; i++) await client.fetch(0)
   assertMatch(t, await diagnoseLater(broker), {
-    problems: [{ rule: 'consumer-loop', cause: /snappy codec/, remedy: /^Install(?!.*skip)/ }],
+    problems: [
+      { rule: 'consumer-loop', cause: /snappy codec/, remedy: /^(?!.*skip).*handler.* install/ },
+    ],
     activity: [{ text: /compressed with snappy/ }],
   })
 })

@@ -39,11 +39,10 @@ t.test(
       await client.fetch(0, 1)
       if (hasCommitted) await client.commit(1)
       await client.leave()
-      const { problems } = await diagnoseLater(broker, 60_000)
-      t.strictSame(
-        problems.map(({ rule }) => rule),
-        hasCommitted ? [] : ['unsupported-codec'],
-      )
+      const { problems, notes } = await diagnoseLater(broker, 60_000)
+      t.strictSame(problems, [])
+      const { cause } = notes.find(({ rule }) => rule === 'left-uncommitted')!
+      t.equal(/handler .* may fail .* or .* may lack the lz4 codec/.test(cause), !hasCommitted)
     }
   },
 )

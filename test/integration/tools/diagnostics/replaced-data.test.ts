@@ -3,6 +3,7 @@
 import { t } from '#tap'
 import type { RunningBroker } from '../../../../src/index.ts'
 import { ApiKey } from '../../../../src/protocol/api-keys.ts'
+import { ErrorCode } from '../../../../src/protocol/errors.ts'
 import { assertMatch } from '../../../support/assert-match.ts'
 import { diagnoseLater } from '../../../support/problems.ts'
 import { fetchBody } from '../../../support/requests/fetch-requests.ts'
@@ -34,12 +35,11 @@ const createTopic = (client: Client) =>
 const problemsOf = async (broker: RunningBroker, laterMs = 0) =>
   idsOf((await diagnoseLater(broker, laterMs)).problems)
 
-/** Moves the start of all failures into the past. */
-function prolongFailures(broker: RunningBroker): void {
-  for (const failure of historyOf(broker).failures.all) {
-    const startMs = failure.lastMs - LONG_MS
-    Object.assign(failure, { firstMs: startMs, sinceMs: startMs })
-  }
+/** Sends a request before and after a time that exceeds any recovery. */
+async function keepFailing(broker: RunningBroker, send: () => Promise<unknown>): Promise<void> {
+  await send()
+  historyOf(broker).advance(LONG_MS)
+  await send()
 }
 
 t.test('a deleted id is a problem while its client keeps it', async (t) => {
@@ -49,14 +49,13 @@ t.test('a deleted id is a problem while its client keeps it', async (t) => {
   const oldId = await lookUp(client, 'a')
   await fetchById(client, oldId)
   await deleteTopic(admin)
-  await fetchById(client, oldId)
-  prolongFailures(broker)
+  await keepFailing(broker, () => fetchById(client, oldId))
   t.notOk((await problemsOf(broker)).includes('recreated-topic:topic:a'), 'without a new topic')
   await createTopic(admin)
   await fetchById(client, oldId)
   t.strictSame(await problemsOf(broker), [], 'directly after the creation')
 
-  historyOf(broker).createdMs.clear()
+  await keepFailing(broker, () => fetchById(client, oldId))
   const { problems, activity } = await diagnoseLater(broker)
   assertMatch(t, problems, [{ id: 'recreated-topic:topic:a', groups: ['shop'] }])
   t.match(activity[0]!.text, /^received 5 records from a: it fetched a deleted topic .*5 records/)
@@ -83,11 +82,9 @@ t.test('franz-go is reported without a delay, also after a reset', async (t) => 
 t.test('an id that the broker never had is related to the topics of its client', async (t) => {
   const broker = await start(t)
   const client = new Client(broker, 'shop')
-  await fetchById(client, UNKNOWN_ID)
-  prolongFailures(broker)
+  await keepFailing(broker, () => fetchById(client, UNKNOWN_ID))
   t.strictSame(await problemsOf(broker), [`failed-request:topic:${UNKNOWN_ID}`])
 
-  historyOf(broker).createdMs.clear()
   const ids = [await lookUp(client, 'a'), await lookUp(client, 'b')]
   assertMatch(t, (await diagnoseLater(broker)).problems, [
     { id: 'recreated-topic:client:shop', findings: [{ text: /the current id of a and b\.$/ }] },
@@ -110,7 +107,8 @@ t.test('a member of a lost group is a problem, unless it joins again', async (t)
       generationIdOrMemberEpoch: 3,
       topics: [{ name: 'a', partitions: [{ partitionIndex: 0, committedOffset: 1n }] }],
     })
-    return JSON.stringify(topics).includes('"errorCode":69')
+    const [{ partitions }] = topics as [{ partitions: [{ errorCode: number }] }]
+    return partitions[0].errorCode === ErrorCode.GROUP_ID_NOT_FOUND
   })
   await client.fetch(1000)
   t.strictSame(await problemsOf(broker, 10_000), ['lost-group:group:shop'])
@@ -178,15 +176,14 @@ t.test('the leader epoch of a deleted topic is explained, with a reset of the gr
       const body = fetchBody(version, topic, [{ currentLeaderEpoch: 7 }])
       await client.send(ApiKey.Fetch, version, body)
     }
-    await fetchWithEpoch()
-    prolongFailures(broker)
+    await keepFailing(broker, fetchWithEpoch)
     t.strictSame(await problemsOf(broker), ['failed-request:topic:a'], 'without a deletion')
-    historyOf(broker).failures.clear()
+    historyOf(broker).advance(60_000)
     await deleteTopic(admin)
     await createTopic(admin)
     await fetchWithEpoch()
     t.strictSame(await problemsOf(broker), [], 'after one attempt')
-    prolongFailures(broker)
+    await keepFailing(broker, fetchWithEpoch)
     assertMatch(t, (await diagnoseLater(broker)).problems, [
       {
         id: 'recreated-topic:topic:a',

@@ -94,14 +94,11 @@ export class Client {
     })
   }
 
-  /** @param idleMs delays the recorded time of the departure */
+  /** @param idleMs the time that passes in the history before the departure */
   async leave(idleMs = 0): Promise<void> {
+    historyOf(this.broker).advance(idleMs)
     await this.send(ApiKey.LeaveGroup, 1)
     await this.disconnect()
-    const member = historyOf(this.broker).members.all.find(
-      ({ memberId }) => memberId === this.#member.memberId,
-    )!
-    member.leftMs! += idleMs
   }
 
   async disconnect(): Promise<void> {

@@ -89,7 +89,6 @@ t.test('a failed request outlasts eight hours of idle consumers', async (t) => {
   t.ok(journal.hasEvicted('Fetch', 0))
   t.notOk(journal.hasEvicted('Produce', 0))
   t.strictSame(Object.keys(capture.evictions), ['routineUntilMs'])
-  t.equal(capture.window().completeSinceMs, capture.evictions.routineUntilMs)
   idle(7)
   t.strictSame(retained(), ['1', '1'])
   t.ok(journal.hasEvicted('Produce', 1))

@@ -12,6 +12,7 @@ import {
   SERIES_GAP_MS,
 } from '../../../../src/tools/diagnostics/history/failures.ts'
 import { DEFAULT_TRACKING } from '../../../../src/tools/diagnostics/history/fetch-tracker.ts'
+import { newPeer } from '../../../support/broker/data-plane-fixture.ts'
 
 const failuresOf = (apiKey: ApiKey, request: object, response: object) =>
   failuresIn({ apiKey, principal: 'User:a' } as RequestContext, request, response)
@@ -38,7 +39,9 @@ t.test('a failure does not retain a message, which can quote data', async (t) =>
 
 t.test('a pause or a success ends a series of failures', async (t) => {
   const failures = new RecentFailures()
-  const connection = Object.assign(new ConnectionHistory(1, '::1', 0), { lastApiKey: ApiKey.Fetch })
+  const connection = Object.assign(new ConnectionHistory(1, newPeer(), 0), {
+    lastApiKey: ApiKey.Fetch,
+  })
   const failAt = (nowMs: number) => {
     connection.lastMs = nowMs
     failures.add(connection, { topic: 't' })
@@ -53,7 +56,7 @@ t.test('a pause or a success ends a series of failures', async (t) => {
 })
 
 t.test("a connection's history follows its fetch session, within limits", async (t) => {
-  const connection = new ConnectionHistory(1, '::1', 0)
+  const connection = new ConnectionHistory(1, newPeer(), 0)
   const fetch = (sessionEpoch: number, added: number[], forgotten: number[] = []) => {
     const topics = [
       {
@@ -89,7 +92,7 @@ t.test('codes select the rule of a failure, whatever its text', async (t) => {
 })
 
 t.test('a session that continues after OFFSET_OUT_OF_RANGE has a run again', async (t) => {
-  const { fetches } = new ConnectionHistory(1, '::1', 0)
+  const { fetches } = new ConnectionHistory(1, newPeer(), 0)
   const topic = { topic: 't', topicId: ZERO_UUID }
   const fetch = (sessionEpoch: number, topics: object[]) =>
     fetches.requested({ sessionEpoch, topics, forgottenTopicsData: [] } as never, DEFAULT_TRACKING)

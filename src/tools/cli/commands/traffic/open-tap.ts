@@ -19,6 +19,7 @@ import {
 import { clientSecurity } from '../../../cluster-client/login/client-config.ts'
 import type { ConsoleContext } from '../../../console/context.ts'
 import { consoleHandler } from '../../../console/server/console-handler.ts'
+import { FrameFeed } from '../../../diagnostics/history/frame-feed.ts'
 import { CONSOLE_PATH } from '../../../embedded/control/endpoint.ts'
 import { TokenGuard } from '../../../embedded/control/token-guard.ts'
 import { LazyRegistry } from '../../../schema-registry/lazy-registry.ts'
@@ -67,6 +68,7 @@ export async function openTap(options: OpenTapOptions): Promise<OpenedTap> {
   const security = await clientSecurity(properties, environment)
   const recording = new Recording(() => [], systemClock)
   recording.begin()
+  const feed = new FrameFeed(systemClock)
   const tap = await Tap.open({
     network: systemNetwork,
     clock: systemClock,
@@ -75,7 +77,7 @@ export async function openTap(options: OpenTapOptions): Promise<OpenedTap> {
     tls: security?.tls,
     ...listen,
     advertisedHost,
-    frameListenerFor: (broker) => recording.capture.listener(broker, true),
+    frameListenerFor: (broker) => feed.listener(broker, recording.capture.listener(broker, true)),
   }).catch((error: Error) => {
     throw new Error(`cannot listen at ${addressText(listen)}: ${error.message}`, { cause: error })
   })
@@ -87,11 +89,7 @@ export async function openTap(options: OpenTapOptions): Promise<OpenedTap> {
   }
   const brokers = new UpstreamConnection(upstream, client, logger)
   const quorum = new UpstreamConnection(upstream, client)
-  const schemas = new LazyRegistry({
-    brokers: () => brokers.all,
-    clocks: systemClocks,
-    logger,
-  })
+  const schemas = new LazyRegistry({ brokers: () => brokers.all, clocks: systemClocks, logger })
   const context: ConsoleContext = {
     brokers: () => brokers.all,
     quorumClient: { send: (...request) => quorum.all.client.send(...request) },
@@ -101,6 +99,7 @@ export async function openTap(options: OpenTapOptions): Promise<OpenedTap> {
     schemas: () => schemas.get(),
     hasControls: false,
     recording,
+    histories: () => feed.histories,
     findBroker: (nodeId) => brokers.findBroker(nodeId),
     logger,
   }

@@ -28,16 +28,20 @@ const MAX_DETAILS = 50
 /** The cost of one sentence, in the units of the work budget. */
 const SENTENCE_UNITS = 50
 
+export interface DescribedClient extends ObservedClient {
+  readonly activity: ClientActivity
+}
+
 /** Lists the applications that got nothing first, and admin clients and commands last. Otherwise, the newest come first. */
 export async function describeClients(
   context: ActivityContext,
-): Promise<readonly ClientActivity[]> {
-  const all: ClientActivity[] = []
+): Promise<readonly DescribedClient[]> {
+  const all: DescribedClient[] = []
   for (const client of context.clients.filter(isListed).slice(0, MAX_CLIENTS)) {
-    all.push(await describeClient(client, context))
+    all.push({ ...client, activity: await describeClient(client, context) })
     await context.budget.spend(SENTENCE_UNITS + client.reads.length)
   }
-  return all.sort((a, b) => rankOf(a) - rankOf(b))
+  return all.sort((a, b) => rankOf(a.activity) - rankOf(b.activity))
 }
 
 function isListed({ run, isIncomplete }: ObservedClient): boolean {

@@ -68,7 +68,7 @@ export async function activityContext(evidence: Evidence): Promise<ActivityConte
     groups: new Map(evidence.groups.map((group) => [group.groupId, group])),
     unreadTopics: history.isRecorded ? unreadTopics(evidence) : [],
     topicNames: new Set(evidence.metadata.topics.map(({ name }) => name)),
-    counter: new RecordCounter(evidence.brokers),
+    counter: new RecordCounter(history.isRecorded ? evidence.brokers : undefined),
     budget,
   }
 }
@@ -80,7 +80,8 @@ export const isGroupCommand = ({ first, join, groupId, possibleGroups }: ClientR
   (groupId !== undefined || possibleGroups.length > 0)
 
 function unreadTopics({ topics, groups, history }: Evidence): readonly string[] {
-  const used = new Set([SCHEMAS_TOPIC])
+  const acquired = history.connections.flatMap((each) => [...each.acquired.keys()])
+  const used = new Set([SCHEMAS_TOPIC, ...acquired.map(history.topicName)])
   for (const { partitions, members } of groups) {
     for (const { topic, committed, logStartOffset = 0 } of partitions) {
       if (members.length > 0 || (committed ?? 0) > logStartOffset) used.add(topic)

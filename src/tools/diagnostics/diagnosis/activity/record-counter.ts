@@ -22,9 +22,10 @@ export class RecordCounter {
   #scans = 0
   #offsets = 0
   #bytes = 0
-  private readonly brokers: Brokers
+  private readonly brokers: Brokers | undefined
 
-  constructor(brokers: Brokers) {
+  /** @param brokers undefined counts only offsets, which spares another cluster */
+  constructor(brokers: Brokers | undefined) {
     this.brokers = brokers
   }
 
@@ -37,6 +38,7 @@ export class RecordCounter {
   }
 
   async #scan(ranges: readonly OffsetRange[], offsets: number): Promise<number | undefined> {
+    if (this.brokers === undefined) return offsets === 0 ? 0 : undefined
     if (this.#scans + ranges.length > MAX_SCANS || this.#offsets + offsets > MAX_OFFSETS)
       return undefined
     this.#scans += ranges.length

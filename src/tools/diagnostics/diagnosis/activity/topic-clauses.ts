@@ -71,6 +71,8 @@ function missingClause(reads: Reads, { evidence }: ActivityContext): Clause {
   const topic = evidence.metadata.topics.find(({ name }) => name === missing[0]!.topic)
   if (topic === undefined) return 'the topic does not exist now'
   const former = missing.filter(({ first }) => evidence.history.isFormerId(first.read.topic))
+  if (former.some(({ first }) => !evidence.history.isDeletedId(first.read.topic)))
+    return 'it fetched a topic id that the broker does not know'
   if (former.length > 0)
     return `it fetched a deleted topic with this name (${counted(
       sumOf(former, ({ received }) => received),

@@ -3,10 +3,9 @@ import { ApiKey } from '../../../../protocol/api-keys.ts'
 import { listed } from '../../../../util/format.ts'
 import type { ConnectionHistory } from '../../history/connection-history.ts'
 import { ago, type Evidence, PROBLEM_MS } from '../evidence/evidence.ts'
-import { COMMAND_CLIENT_ID, clientName } from '../evidence/history-view.ts'
+import { COMMAND_CLIENT_ID, clientName, isDefaultClientId } from '../evidence/history-view.ts'
 import { ADVERTISED_CONTROLLER } from '../rules/cluster.ts'
 import { about, CLUSTER, clientSubject, finding, type SubjectFinding } from '../rules/finding.ts'
-import { isDefaultClientId } from './recent-clients.ts'
 
 /** Finds the clients on a controller listener, except admin clients, which start with DescribeCluster. */
 export function* controllerClients(evidence: Evidence): Iterable<SubjectFinding> {

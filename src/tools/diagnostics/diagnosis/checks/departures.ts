@@ -14,7 +14,7 @@ import {
 import { endOf, isOpen, type Reader } from '../evidence/history-view.ts'
 import { about, finding, groupSubject, type SubjectFinding } from '../rules/finding.ts'
 import { unlessRestarted } from './member-recovery.ts'
-import { newCodec } from './new-codec.ts'
+import { codecAdvice, newCodec } from './new-codec.ts'
 import { STALL_MS } from './progress.ts'
 
 /** Time in ms in which a consumer that closes ends its connections, or one that fails exits. */
@@ -22,8 +22,13 @@ const CLOSE_MS = 2000
 /** The default `auto.commit.interval.ms`. A commit can follow the last poll by this time. */
 const AUTO_COMMIT_MS = 5000
 const POLL_TIMEOUT_REASON = /poll timeout|max\.poll\.interval/i
+const INFERRED_POLL_TIMEOUT: SubjectFinding['advice'] = {
+  title: 'Consumer may have exceeded its poll interval',
+  cause:
+    'It left the group without a reason, one `max.poll.interval.ms` after it had received records. librdkafka does that if the application does not poll.',
+}
 const CLOSED: SubjectFinding['advice'] = {
-  cause: 'It was closed with uncommitted records, which the next member receives again.',
+  cause: 'It left the group with uncommitted records, which the next member receives again.',
   remedy: 'If these records should be processed now, start a consumer.',
 }
 
@@ -41,7 +46,8 @@ export function* exceededPollIntervals(evidence: Evidence): Iterable<SubjectFind
       groupSubject(groupId),
       finding('poll-interval-exceeded', text, { clientId }),
     )
-    yield* unlessRestarted(found, member, 'rebalanceTimeoutMs', evidence)
+    const advice = leaveReason ? undefined : INFERRED_POLL_TIMEOUT
+    yield* unlessRestarted({ ...found, advice }, member, 'rebalanceTimeoutMs', evidence)
   }
 }
 
@@ -80,6 +86,8 @@ export async function* abandonedBatches(evidence: Evidence): AsyncIterable<Subje
     // A member can reconnect.
     const minAgeMs = member.leftMs === undefined ? CLOSE_MS : 0
     if (ageMs < minAgeMs || ageMs > PROBLEM_MS || place.lag === 0) continue
+    // A broker that stops closes the connections of running consumers.
+    if (member.leftMs === undefined && !member.connection.isClosedByClient) continue
     const reader = uncommittedRead(member, place, evidence)
     if (reader === undefined || wasRewound(member, place, evidence)) continue
     const found = await explainDeparture(place, reader, evidence)
@@ -165,7 +173,7 @@ async function explainDeparture(
   const omission = member.progressMs === NEVER ? 'a commit' : 'committing a later offset'
   const text = `Client ${clientId} received ${codec ? `a ${codec} batch` : 'records'} at offset ${offset} of ${partitionName(place)}, and ${how} ${ago(evidence, endOf(member))} without ${omission}.`
   const links = { clientId, record: recordAt(place, offset) }
-  if (codec !== undefined) return finding('unsupported-codec', text, links)
+  const advice = codec === undefined ? undefined : codecAdvice(codec)
   // A consumer that only inspects or reloads a topic has no committed offset, and closes normally.
   const attempts = owners.filter(
     (each) =>
@@ -176,21 +184,21 @@ async function explainDeparture(
   if (attempts.length > 1) {
     // A reader that never commits can be stopped by a signal after it has read everything.
     const rule = committed === null && hasFetchedOn ? 'left-uncommitted' : 'abandoned-batch'
-    return finding(
-      rule,
-      `${text} ${attempts.length} members in succession have ended there.`,
-      links,
-    )
+    const repeated = `${text} ${attempts.length} members in succession have ended there.`
+    return { ...finding(rule, repeated, links), advice }
   }
   // A single exit may be intended.
   const hasClosed = member.leftMs !== undefined && (member.progressMs !== NEVER || hasFetchedOn)
-  return { ...finding('left-uncommitted', text, links), advice: hasClosed ? CLOSED : undefined }
+  return {
+    ...finding('left-uncommitted', text, links),
+    advice: advice ?? (hasClosed ? CLOSED : undefined),
+  }
 }
 
 /** Static members and Kafka Streams also close without leaving. */
 const hasCrashed = ({ leftMs, isStatic, connection }: MemberHistory): boolean =>
   leftMs === undefined &&
-  !isOpen(connection) &&
+  connection.isClosedByClient &&
   !isStatic &&
   !connection.clientId.includes('-StreamThread-')
 

@@ -2,6 +2,7 @@
 
 import { nearestName } from '../../../../metadata/config/nearest-name.ts'
 import { ApiKey, apiName } from '../../../../protocol/api-keys.ts'
+import { ZERO_UUID } from '../../../../protocol/codec/index.ts'
 import { isMemoryFull } from '../../../../protocol/memory-full.ts'
 import { describeReason } from '../../../../protocol/rejection.ts'
 import { aclName } from '../../../../security/acl/acl-codes.ts'
@@ -11,7 +12,12 @@ import { errorReferences } from '../../../protocol-reference/errors.ts'
 import type { ConnectionHistory } from '../../history/connection-history.ts'
 import { type Failure, SERIES_GAP_MS } from '../../history/failures.ts'
 import { ago, type Evidence, PROBLEM_MS } from '../evidence/evidence.ts'
-import { COMMAND_CLIENT_ID, clientName, isOpen } from '../evidence/history-view.ts'
+import {
+  COMMAND_CLIENT_ID,
+  clientName,
+  isDefaultClientId,
+  isOpen,
+} from '../evidence/history-view.ts'
 import { libraryOf } from '../evidence/libraries.ts'
 import { isMisspelling } from '../evidence/spelling.ts'
 import { namesById, requestedTopics, unusedTopics } from '../evidence/topic-ids.ts'
@@ -35,13 +41,13 @@ import {
   topicOf,
 } from './failure-recovery.ts'
 import { deniedResource, missingAcls } from './missing-acls.ts'
-import { isDefaultClientId } from './recent-clients.ts'
 import {
   adviceForReason,
   DISABLED_PROTOCOL,
   ENDED_EPOCH,
   FORMER_LEADER_EPOCH,
   REPEATED_NONCE,
+  UNKNOWN_ID,
 } from './rejection-advice.ts'
 
 /** A transient error is a problem once it has recurred for this time, in ms. */
@@ -147,6 +153,7 @@ function ruleIn(failure: Failure, evidence: Evidence): RuleName | undefined {
   // The same error code reports a group of another type.
   if (rule === 'lost-group' && groupExists(failure, evidence)) return 'failed-request'
   if (rule === 'recreated-topic') {
+    if (topic === ZERO_UUID) return 'failed-request'
     if (evidence.history.isFormerId(topic))
       return topicExists(failure, evidence) ? rule : 'missing-topic'
     const hasNames = requestedTopics(connectionsOf(failure, evidence)).length > 0
@@ -309,7 +316,7 @@ function detailOf({
       .replace(/\.$/, '')
   }
   if (denial) return `${principal} is denied ${aclName('operation', denial.operation)}`
-  if (error?.endsWith('AUTHORIZATION_FAILED')) return `the principal is ${principal}`
+  if (principal && error?.endsWith('AUTHORIZATION_FAILED')) return `the principal is ${principal}`
   return detail?.replace(/\.$/, '')
 }
 
@@ -349,6 +356,7 @@ function adviceFor(
   if (error === undefined) return undefined
   if (api === 'ConsumerGroupHeartbeat' && error === 'UNSUPPORTED_VERSION') return DISABLED_PROTOCOL
   if (rule === 'recreated-topic' && error === 'UNKNOWN_LEADER_EPOCH') return FORMER_LEADER_EPOCH
+  if (rule === 'recreated-topic' && !history.isDeletedId(failure.topic ?? '')) return UNKNOWN_ID
   // After a timeout, the producer aborts with the epoch that has just failed.
   const hasEndedEarlier = ({ endedProducer, succeededMs }: ConnectionHistory): boolean =>
     endedProducer === producer && succeededMs[ApiKey.EndTxn]! <= lastMs

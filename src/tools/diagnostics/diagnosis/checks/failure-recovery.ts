@@ -4,10 +4,9 @@ import { ApiKey, type ApiName } from '../../../../protocol/api-keys.ts'
 import type { ConnectionHistory } from '../../history/connection-history.ts'
 import { type Failure, SERIES_GAP_MS } from '../../history/failures.ts'
 import type { Evidence } from '../evidence/evidence.ts'
-import { COMMAND_CLIENT_ID } from '../evidence/history-view.ts'
+import { COMMAND_CLIENT_ID, isDefaultClientId } from '../evidence/history-view.ts'
 import type { RuleName } from '../rules/rules.ts'
 import { isAdminApi, isTransient, ruleOf } from './error-rules.ts'
-import { isDefaultClientId } from './recent-clients.ts'
 
 const CONNECTING: readonly ApiName[] = ['Metadata']
 const JOINING: readonly ApiName[] = ['SyncGroup', 'ConsumerGroupHeartbeat']

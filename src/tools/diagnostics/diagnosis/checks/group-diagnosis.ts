@@ -1,37 +1,37 @@
 import { partitionName } from '../../../../protocol/topic-partition.ts'
 import { counted, formatDuration, listText } from '../../../../util/format.ts'
-import type { Exchange } from '../../../capture/exchange.ts'
-import { MEMBERSHIP_APIS, possibleSenders, rivalsOf } from '../../attribution.ts'
+import { outsideLogText } from '../../../admin/inspect/outside-log.ts'
+import { ago, type Evidence } from '../evidence/evidence.ts'
 import type { GroupDetail, ReadPartition } from '../evidence/group-detail.ts'
-import { groupExchanges, memberIdOf } from '../evidence/group-exchanges.ts'
 import { hasUnknownLag, knownLag } from '../evidence/group-lag.ts'
-import {
-  assignedMembers,
-  type CapturedReader,
-  type GroupTraffic,
-} from '../evidence/group-traffic.ts'
+import { clientName, endOf, isOpen } from '../evidence/history-view.ts'
 import { namesOf } from '../evidence/rebalance.ts'
 import { bySeverity, type Finding, finding } from '../rules/finding.ts'
 
-/** Duration of a rebalance, or of a pause in fetches or acknowledgements, that is worth reporting. */
+/** Duration of a rebalance, or of a pause in acknowledgements, that is worth reporting. */
 const INACTIVE_MS = 10_000
 /** States in which the coordinator waits for members to rejoin. */
 const WAITING: ReadonlySet<string> = new Set(['PreparingRebalance', 'CompletingRebalance'])
 
+type GroupEvidence = Pick<Evidence, 'history' | 'nowMs'>
+
 /** Reports the observations that affect a group's progress, most severe first. */
-export function diagnoseGroup(group: GroupDetail, traffic: GroupTraffic): readonly Finding[] {
-  const context = createContext(group, traffic)
+export function diagnoseGroup(group: GroupDetail, evidence: GroupEvidence): readonly Finding[] {
+  const names = namesOf(
+    new Map(group.members.map(({ memberId, clientId }) => [memberId, clientId])),
+  )
+  const context = { group, evidence, nameOf: (id: string) => names.get(id) ?? id }
   const rules =
     group.type === 'share'
       ? [emptyGroup, sharingFindings]
       : [
           emptyGroup,
           pendingRebalance,
-          notFetching,
-          idleConnection,
+          pendingRevocations,
           withoutAssignment,
           openTransactions,
           withoutCommittedOffset,
+          outsideLog,
           skewedPartitions,
         ]
   const { coordinatorReports = [] } = group
@@ -39,115 +39,62 @@ export function diagnoseGroup(group: GroupDetail, traffic: GroupTraffic): readon
   return [...reported, ...rules.flatMap((rule) => rule(context))].sort(bySeverity)
 }
 
-function createContext(group: GroupDetail, traffic: GroupTraffic): DiagnosisContext {
-  const names = namesOf(
-    new Map(group.members.map(({ memberId, clientId }) => [memberId, clientId] as const)),
-  )
-  return { group, traffic, nameOf: (id) => names.get(id) ?? id }
-}
-
 interface DiagnosisContext {
   readonly group: GroupDetail
-  readonly traffic: GroupTraffic
+  readonly evidence: GroupEvidence
   readonly nameOf: (memberId: string) => string
 }
 
-const ago = ({ nowMs }: GroupTraffic, { atMs }: Exchange): string =>
-  `${formatDuration(nowMs - atMs)} ago`
-
 /** Reports an empty group with lag. Consumers with manual assignment commit without being members. */
-function emptyGroup({ group, traffic }: DiagnosisContext): readonly Finding[] {
+function emptyGroup({ group, evidence }: DiagnosisContext): readonly Finding[] {
   const { groupId, members, partitions } = group
   const lag = knownLag(partitions)
   if (members.length > 0 || lag === 0) return []
   const bound = partitions.some(hasUnknownLag) ? 'at least ' : ''
   const state = `The group has no members, and a lag of ${bound}${lag}.`
-  const last = traffic.requestsOf(groupId).findLast(({ api }) => api !== 'OffsetFetch')
-  if (last === undefined) return [finding('no-members', state)]
-  const [leave] = last.api === 'LeaveGroup' ? groupExchanges([last], groupId) : []
-  const reason = leave?.api === 'LeaveGroup' && leave.request.members[0]?.reason
-  const text = `${state} Its last captured request was ${last.api} from ${last.clientId || 'a client without an id'}, ${ago(traffic, last)}${reason ? `: “${reason}”` : ''}.`
-  return [finding('no-members', text, { exchange: last.number })]
+  const last = evidence.history.members
+    .get(groupId)
+    ?.toSorted((a, b) => endOf(a) - endOf(b))
+    .at(-1)
+  if (last?.leftMs === undefined) return [finding('no-members', state)]
+  const reason = last.leaveReason ? `: “${last.leaveReason}”` : ''
+  const text = `${state} ${clientName(last.connection)} left ${ago(evidence, last.leftMs)}${reason}.`
+  return [finding('no-members', text)]
 }
 
 /** Reports a rebalance, and the members that it waits for. */
-function pendingRebalance({ group, traffic, nameOf }: DiagnosisContext): readonly Finding[] {
+function pendingRebalance({ group, evidence, nameOf }: DiagnosisContext): readonly Finding[] {
   if (!WAITING.has(group.state)) return []
-  const joining = traffic
-    .requestsOf(group.groupId)
-    .filter(({ api, outcome }) => api === 'JoinGroup' && outcome === 'waiting')
-  const [first] = joining
+  const { history, nowMs } = evidence
+  const joins = history.connections
+    .filter((each) => isOpen(each) && each.pendingJoin?.groupId === group.groupId)
+    .map(({ clientId, pendingJoin }) => ({ clientId, ...pendingJoin! }))
+    .sort((a, b) => a.atMs - b.atMs)
+  const [first] = joins
   if (first === undefined) return [finding('rebalancing', 'The group is rebalancing.')]
   // A static member, or a client before JoinGroup v4, first joins without a member id.
-  const here = new Set(joining.map((each) => memberIdOf(each) ?? each.clientId))
+  const here = new Set(joins.map(({ memberId, clientId }) => memberId || clientId))
   const missing = group.members.filter(
     (each) => !here.has(each.memberId) && !here.has(each.clientId),
   )
   const memberNames = listText(missing.map(({ memberId }) => nameOf(memberId)))
-  const waitMs = traffic.nowMs - first.atMs
+  const waitMs = nowMs - first.atMs
   const state = `The group is rebalancing, and ${first.clientId} has waited ${formatDuration(waitMs)} to join.`
-  const text =
-    missing.length === 0
-      ? state
-      : `${state} The capture has no pending JoinGroup request from ${memberNames}.`
-  return [
-    finding(waitMs < INACTIVE_MS ? 'rebalancing' : 'long-rebalance', text, {
-      exchange: first.number,
-    }),
-  ]
+  const isKnown = missing.length > 0 && history.isRecorded
+  const text = isKnown ? `${state} No JoinGroup request is pending from ${memberNames}.` : state
+  return [finding(waitMs < INACTIVE_MS ? 'rebalancing' : 'long-rebalance', text)]
 }
 
-/** Reports members that have lag but do not fetch. They may be processing earlier records. */
-function notFetching({ group, traffic, nameOf }: DiagnosisContext): readonly Finding[] {
-  const { nowMs, completeSinceMs } = traffic
-  return assignedMembers(group).flatMap((member, _, members) => {
-    const { memberId, clientId } = member
-    const behind = group.partitions.filter((each) => each.owner === memberId && hasMore(each))
-    const fetches = traffic.fetchesOf(member, members)
-    if (behind.length === 0 || fetches.some(({ outcome }) => outcome === 'waiting')) return []
-    const requests = traffic.requestsOf(group.groupId)
-    const isOwn = (each: Exchange): boolean =>
-      each.clientId === clientId && memberIdOf(each) === memberId
-    const last = fetches.at(-1)
-    const fetchedMs = (last?.atMs ?? 0) + (last?.durationMs ?? 0)
-    const idleMs = nowMs - Math.max(completeSinceMs, fetchedMs, requests.find(isOwn)?.atMs ?? 0)
-    if (idleMs < INACTIVE_MS) return []
-    const heartbeat = requests.findLast((each) => MEMBERSHIP_APIS.has(each.api!) && isOwn(each))
-    const commit = requests.findLast((each) => each.api === 'OffsetCommit' && isOwn(each))
-    const sentences = [
-      `${nameOf(memberId)} has not fetched in the last ${formatDuration(idleMs)}, and its group has not committed the end of ${listText(behind.map(withCommittedOffset))}.`,
-      heartbeat
-        ? `Its last heartbeat was ${ago(traffic, heartbeat)}.`
-        : 'It sent no heartbeat in that time.',
-      ...(commit ? [`Its last OffsetCommit request was ${ago(traffic, commit)}.`] : []),
-    ]
-    return [
-      finding('not-fetching', sentences.join(' '), { members: [memberId], exchange: last?.number }),
-    ]
-  })
-}
-
-const withCommittedOffset = (place: ReadPartition): string =>
-  place.committed === null
-    ? partitionName(place)
-    : `${partitionName(place)} (committed offset ${place.committed})`
-
-/** Reports an idle connection that may belong to a member with lag, or to another consumer with its client id. */
-function idleConnection({ group, traffic, nameOf }: DiagnosisContext): readonly Finding[] {
-  const open = traffic.readers.filter(({ fetches }) => !fetches[0]!.connection.isClosed)
-  const isIdle = ({ fetches }: CapturedReader): boolean => {
-    const { outcome, atMs, durationMs } = fetches.at(-1)!
-    const sinceMs = Math.max(traffic.completeSinceMs, atMs + (durationMs ?? 0))
-    return outcome !== 'waiting' && traffic.nowMs - sinceMs >= INACTIVE_MS
-  }
-  const members = assignedMembers(group)
-  const candidates = open
-    .filter((each) => isIdle(each) && !rivalsOf(each, open).every(isIdle))
-    .flatMap((each) => possibleSenders(each, members))
-  return [...new Set(candidates)].flatMap(({ memberId, clientId }) => {
-    const behind = group.partitions.filter((each) => each.owner === memberId && hasMore(each))
-    const text = `It is unknown whether ${nameOf(memberId)} is fetching ${listText(behind.map(partitionName))}: several connections use the client id ${clientId}, and one has not fetched for over ${formatDuration(INACTIVE_MS)}. Distinct client ids would identify it.`
-    return behind.length > 0 ? finding('shared-client-id', text, { members: [memberId] }) : []
+/** Reports the members of the consumer protocol that have not released their revoked partitions. */
+function pendingRevocations({ group, evidence, nameOf }: DiagnosisContext): readonly Finding[] {
+  const { history, nowMs } = evidence
+  return group.members.flatMap(({ memberId }) => {
+    const { revocation, rebalanceTimeoutMs = 0 } = history.member(group.groupId, memberId) ?? {}
+    if (revocation === undefined || nowMs - revocation.atMs < INACTIVE_MS) return []
+    const waitMs = nowMs - revocation.atMs
+    const places = listText(revocation.partitions.map((each) => history.nameOf(each)))
+    const text = `${nameOf(memberId)} has not acknowledged the revocation of ${places} for ${formatDuration(waitMs)}. The coordinator removes it in ${formatDuration(Math.max(0, rebalanceTimeoutMs - waitMs))}.`
+    return finding('long-rebalance', text, { members: [memberId] })
   })
 }
 
@@ -212,6 +159,17 @@ function withoutCommittedOffset({
   return [finding('no-committed-offset', text)]
 }
 
+function outsideLog({ group: { partitions } }: DiagnosisContext): readonly Finding[] {
+  return partitions.flatMap((place) => {
+    const { topic, committed, logStartOffset = 0, highWatermark = Infinity } = place
+    const state = outsideLogText(committed ?? -1, { logStartOffset, highWatermark })
+    if (state === undefined) return []
+    const text = `The group has committed offset ${committed} of ${partitionName(place)}: ${state}.`
+    const facts = { unreadPartitions: [{ topic, partition: place.partition }] }
+    return finding('commit-outside-log', text, { see: ['topics', topic], facts })
+  })
+}
+
 /** Fewer records are too small a sample to show skew. */
 const MANY_RECORDS = 100
 /**
@@ -267,7 +225,7 @@ function sharingFindings({ group, nameOf }: DiagnosisContext): readonly Finding[
   }
   if (passedOver.length > 0 && members.length > 0) {
     const places = passedOver.map(({ topic, partition }) => `\`${topic}-${partition}\``)
-    const text = `The group's start offset is the end of ${listText(places)}, and no delivery of the earlier records was observed. A new share group starts where \`share.auto.offset.reset\` specifies (default: \`latest\`).`
+    const text = `The group's start offset is the end of ${listText(places)}, which \`share.auto.offset.reset\` has selected (default: \`latest\`).`
     found.push(finding('share-at-end', text, { see: ['groups', groupId] }))
   }
   return found

@@ -35,11 +35,11 @@ const MIXED_SUBSCRIPTIONS: SubjectFinding['advice'] = {
 }
 
 export async function* groupStates(evidence: Evidence): AsyncIterable<SubjectFinding> {
-  const { groups, traffic, expiredMembers = [], isClockVirtual } = evidence
+  const { groups, expiredMembers = [], isClockVirtual } = evidence
   for (const group of groups) {
     const { groupId } = group
     const hasExpired = expiredMembers.some((each) => each.groupId === groupId)
-    for (const found of diagnoseGroup(group, traffic)) {
+    for (const found of diagnoseGroup(group, evidence)) {
       // Without keys, producers stay on one partition until a batch is full (KIP-794).
       if (found.rule === 'skewed-partitions' && !(await hasKeys(found.see![1]!, evidence))) continue
       if (found.rule !== 'session-expired')

@@ -11,7 +11,7 @@ export interface FetchPosition extends TopicPartition {
   readonly fetchOffset: number
   /** Whether the consumer was seen receiving records from this partition. */
   readonly hasReceived: boolean
-  /** Whether it looked up this position as the latest offset before its first captured fetch. */
+  /** Whether it looked up this position as the latest offset before its first fetch. */
   readonly isStart: boolean
 }
 
@@ -153,8 +153,7 @@ const END_TEXTS = {
     `Group \`${at!.groupId}\` committed offset ${at!.committed} of ${nameOf(at!)}, but that offset has been deleted: the log starts at ${at!.logStartOffset}. The client continued at the end, which is the effect of \`auto.offset.reset=latest\`.`,
   'started-at-end': (all) =>
     `The client started at the end of ${namesOf(all)}, after the existing records, and receives only new records. It looked up the latest offset, as a consumer does with \`auto.offset.reset=latest\` (kafkajs: \`fromBeginning: false\`).`,
-  'at-end': (all) =>
-    `The client is at the end of ${namesOf(all)}. The capture does not show whether it received the earlier records.`,
+  'at-end': (all) => `The client is at the end of ${namesOf(all)}.`,
   'committed-to-end': (all) =>
     `Group \`${all[0]!.groupId}\` has committed the end of ${namesOf(all)}. Its consumers resume from there, regardless of \`auto.offset.reset\`.`,
   'fetched-uncommitted': (all) =>

@@ -11,11 +11,15 @@ import {
 import { clientName, type HistoryView, type Reader } from '../evidence/history-view.ts'
 import { streamsPartitions } from '../evidence/streams-partitions.ts'
 import { about, finding, groupSubject, type SubjectFinding } from '../rules/finding.ts'
-import { checkCodec } from '../rules/remedies/consumers.ts'
-import { newCodec } from './new-codec.ts'
+import { codecAdvice, newCodec } from './new-codec.ts'
 
 /** Number of returns to one offset that are worth a note after the group has moved on. */
 const MIN_RETRIES = 2
+const RETAINED_OFFSET: SubjectFinding['advice'] = {
+  cause: 'Its Fetch requests omit the partition, so the fetch session retains the earlier offset.',
+  remedy:
+    'In a client of your own, list the partition with its new `fetchOffset` after each response with records. With a library, look for an error in its log.',
+}
 
 /** A group's progress in a partition, which can be deleted or offline. */
 export type OwnedPartition = TopicPartition &
@@ -36,7 +40,7 @@ export async function* consumerLoops(evidence: Evidence): AsyncIterable<SubjectF
   const places = currentPartitions(evidence, evidence.history)
   for (const loop of findLoops(places, evidence.history, evidence.nowMs - PROBLEM_MS)) {
     const { place, offset, member, reader } = loop
-    const { deliveredMs, highestFetchOffset } = reader.read
+    const { deliveredMs, highestFetchOffset, isRepeatedBySession } = reader.read
     const codec =
       highestFetchOffset === offset ? await newCodec(place, reader, evidence) : undefined
     const compression = codec ? ` The response has a batch that is compressed with ${codec}.` : ''
@@ -49,7 +53,7 @@ export async function* consumerLoops(evidence: Evidence): AsyncIterable<SubjectF
     const found = finding('consumer-loop', text, { record: recordAt(place, offset), ...client })
     yield {
       ...about(groupSubject(place.group.groupId), found),
-      advice: codec ? codecAdvice(codec) : undefined,
+      advice: isRepeatedBySession ? RETAINED_OFFSET : codec ? codecAdvice(codec) : undefined,
     }
   }
 }
@@ -70,12 +74,6 @@ function isRecreated(place: OwnedPartition, history: HistoryView): boolean {
     .reduce((latestMs, { read }) => Math.max(latestMs, read.deliveredMs), 0)
   return history.isCreatedAfter(place, deliveredMs)
 }
-
-/** Omits the command that skips the record, which is valid if only the codec is missing. */
-const codecAdvice = (codec: string): SubjectFinding['advice'] => ({
-  cause: `The consumer lacks the ${codec} codec, or the application fails at a record.`,
-  remedy: checkCodec,
-})
 
 export const describeLoop = ({ member, offset, place, deliveries }: Loop): string =>
   `Client ${clientName(member.connection)} fetched offset ${offset} of ${partitionName(place)} repeatedly (${deliveries} times), and its group has not committed a later offset.`

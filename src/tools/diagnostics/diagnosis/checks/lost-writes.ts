@@ -66,7 +66,7 @@ export async function* discardedWrites(evidence: Evidence): AsyncIterable<Subjec
 /** Searches the whole topic, because a retry can have another batch and another partition. */
 export async function* unrepeatedWrites(evidence: Evidence): AsyncIterable<SubjectFinding> {
   const { history, histories = [], topics, brokers, nowMs } = evidence
-  if (!histories.every((each) => each.mayReadLogs())) return
+  if (!history.isRecorded || !histories.every((each) => each.mayReadLogs())) return
   const candidates = history.rejectedWrites.filter(
     (write) =>
       !write.isRepeated &&

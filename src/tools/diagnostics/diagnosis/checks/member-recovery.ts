@@ -3,7 +3,7 @@
 import type { MemberHistory } from '../../history/member-history.ts'
 import { NEVER } from '../../history/read-history.ts'
 import type { Evidence } from '../evidence/evidence.ts'
-import { endOf } from '../evidence/history-view.ts'
+import { endOf, isOpen } from '../evidence/history-view.ts'
 import { possiblyFixed, type SubjectFinding } from '../rules/finding.ts'
 import { hasReplacement, isRecognizable, resolve } from './failure-recovery.ts'
 
@@ -51,6 +51,13 @@ export function unlessRecovered(
       return hasClosed
         ? []
         : [{ ...found, advice: { title: 'Group waited for a disconnected member' } }]
+    }
+    case 'absent-member': {
+      const { members } = evidence.groups.find(({ groupId }) => groupId === subject.name)!
+      const member = members.find(({ memberId }) => found.members!.includes(memberId))
+      if (member === undefined) return []
+      const { connection } = history.member(subject.name, member.memberId) ?? {}
+      return connection !== undefined && isOpen(connection) ? [] : [found]
     }
     case 'inconsistent-protocol': {
       const failures = history.failures.filter(

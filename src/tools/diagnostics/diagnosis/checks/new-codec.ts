@@ -13,11 +13,18 @@ import type { Evidence } from '../evidence/evidence.ts'
 import type { Reader } from '../evidence/history-view.ts'
 import { COMMAND_CLIENT_ID } from '../evidence/history-view.ts'
 import { libraryOf } from '../evidence/libraries.ts'
-import { mayLackCodecs } from '../rules/remedies/consumers.ts'
+import type { SubjectFinding } from '../rules/finding.ts'
+import { checkCodec, mayLackCodecs } from '../rules/remedies/consumers.ts'
 
 const CODEC_SEARCH_BYTES = 256 * 1024
 /** Maximum number of a consumer's partitions that are searched for a codec that it has. */
 const MAX_SEARCHED_PARTITIONS = 10
+
+/** Omits the command that skips the record, which is valid if only the codec is missing. */
+export const codecAdvice = (codec: string): SubjectFinding['advice'] => ({
+  cause: `The handler or deserializer may fail at a record, or the consumer may lack the ${codec} codec.`,
+  remedy: checkCodec,
+})
 
 /** Returns a codec of the last delivery that the library may lack, unless the consumer has read it in any partition. */
 export async function newCodec(

@@ -49,6 +49,7 @@ const OTHER_HASHES: Readonly<Record<string, (key: Buffer) => number>> = {
 /** Samples the latest keys of the topics that several producers have written recently. */
 export async function splitKeys(evidence: Evidence): Promise<readonly SubjectFinding[]> {
   const { history, topics, nowMs } = evidence
+  if (!history.isRecorded) return []
   const writes = history.connections.flatMap((connection) =>
     [...connection.writes]
       .filter(([, { lastMs }]) => nowMs - lastMs < PROBLEM_MS)

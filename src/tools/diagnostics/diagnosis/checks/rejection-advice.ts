@@ -30,6 +30,12 @@ export const FORMER_LEADER_EPOCH: Advice = {
   cause: 'The topic was created again, and the client has kept the higher epoch of the old one.',
 }
 
+export const UNKNOWN_ID: Advice = {
+  title: 'Client uses an unknown topic id',
+  cause:
+    'No topic has this id. The topic may have been created again, as by `samsa up --fresh`, or the client may send a wrong id.',
+}
+
 export const CORRUPT_BATCH: Advice = {
   cause: 'The broker rejected the batch as corrupt.',
   remedy: 'Correct the mistake that the failed request names, and send the records again.',

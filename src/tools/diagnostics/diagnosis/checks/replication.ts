@@ -7,12 +7,22 @@ import { ifSupported } from '../../../admin/if-supported.ts'
 import { minIsrOf } from '../../../admin/inspect/min-isr.ts'
 import { describeAllBrokers } from '../../../cluster-client/describe-cluster.ts'
 import type { Evidence } from '../evidence/evidence.ts'
+import { INJECTED_OUTAGE } from '../rules/cluster.ts'
 import { about, CLUSTER, finding, type SubjectFinding } from '../rules/finding.ts'
 
 /** One missing broker can affect every topic. The others are only counted. */
 const MAX_LISTED_TOPICS = 3
 
-export async function* downBrokers({ brokers, metadata }: Evidence): AsyncIterable<SubjectFinding> {
+export async function* downBrokers({
+  brokers,
+  metadata,
+  outages = [],
+}: Evidence): AsyncIterable<SubjectFinding> {
+  for (const { text } of outages)
+    yield {
+      ...about(CLUSTER, finding('broker-down', text, { see: ['faults'] })),
+      advice: INJECTED_OUTAGE,
+    }
   const cluster = await ifSupported(describeAllBrokers(brokers.client))
   const fenced = new Map(
     cluster?.brokers.filter(({ isFenced }) => isFenced).map((each) => [each.brokerId, each]),
@@ -27,8 +37,9 @@ export async function* downBrokers({ brokers, metadata }: Evidence): AsyncIterab
     const replicas = counted(offline.filter((each) => each === nodeId).length, 'replica')
     const text = `Broker ${nodeId}${broker ? ` at ${addressText(broker)}` : ''} is down, and has ${replicas}.`
     const found = about(CLUSTER, finding('broker-down', text, { see: ['cluster', 'partitions'] }))
+    if (outages.some((each) => each.nodeId === nodeId)) yield { ...found, advice: INJECTED_OUTAGE }
     // A broker that was drained and removed stays registered.
-    yield offline.includes(nodeId) ? found : { ...found, tone: 'info' }
+    else yield offline.includes(nodeId) ? found : { ...found, tone: 'info' }
   }
 }
 

@@ -13,7 +13,6 @@ import type { MemberHistory } from '../../history/member-history.ts'
 import type { LocalBrokers } from '../../local-broker.ts'
 import { groupsByActivity } from './group-activity.ts'
 import { type GroupDetail, groupsWithOffsets } from './group-detail.ts'
-import { GroupTraffic } from './group-traffic.ts'
 import { HistoryView } from './history-view.ts'
 import type { LagHistory } from './lag-history.ts'
 import type { LocalEvidence } from './local-group-state.ts'
@@ -23,7 +22,7 @@ import { type PartitionState, type TopicStates, topicStates } from './topic-stat
 export const MAX_GROUPS = 200
 /** Time in ms for which an event remains a problem, unless a later one resolves it. */
 export const PROBLEM_MS = 10 * 60_000
-const NO_CAPTURE: CaptureWindow = { exchanges: [], completeSinceMs: 0, nowMs: 0 }
+const NO_CAPTURE: CaptureWindow = { exchanges: [], nowMs: 0 }
 
 /** The connection options of the commands in remedies. */
 export interface CommandTarget {
@@ -37,13 +36,15 @@ export interface EvidenceSource extends Partial<LocalEvidence> {
   readonly brokers: Brokers
   /** The time of the brokers, in ms since the Unix epoch. */
   readonly wallMs: number
-  /** The monotonic time in ms, on the clock of the histories. */
+  /** The monotonic time in ms. A test can advance the histories beyond it. */
   readonly nowMs: number
   /** Excludes earlier events of the histories. */
   readonly sinceMs?: number
   readonly capture?: CaptureWindow
   /** Returns whether an injected fault has fired for this API. */
   readonly hasFault?: HasFault | undefined
+  /** The injected faults that keep nodes from serving clients. */
+  readonly outages?: readonly { readonly nodeId?: number; readonly text: string }[] | undefined
   readonly target?: CommandTarget | undefined
   /** By group id. */
   readonly lagHistories?: ReadonlyMap<string, LagHistory>
@@ -66,7 +67,6 @@ export interface Evidence extends EvidenceSource {
   readonly omittedGroups: readonly string[]
   readonly isCoordinatorMissing: boolean
   readonly history: HistoryView
-  readonly traffic: GroupTraffic
   /** Each partition that a group's recent members were assigned. */
   readonly consumed: readonly ConsumedPartition[]
 }
@@ -102,6 +102,7 @@ export async function gatherEvidence(source: EvidenceSource): Promise<Evidence> 
   await yieldToEventLoop()
   return {
     ...source,
+    nowMs: source.nowMs + (histories[0]?.aheadMs ?? 0),
     capture,
     metadata,
     topics,
@@ -109,7 +110,6 @@ export async function gatherEvidence(source: EvidenceSource): Promise<Evidence> 
     omittedGroups: ids.slice(MAX_GROUPS).filter((id) => existing.has(id)),
     isCoordinatorMissing,
     history,
-    traffic: new GroupTraffic(capture, groups),
     consumed: await consumedPartitions(groups, history, topics),
   }
 }
@@ -176,7 +176,7 @@ export function assignedPartitions(
 }
 
 /** Formats the age of a monotonic time, as in `3 s ago`. */
-export const ago = ({ nowMs }: Evidence, atMs: number): string =>
+export const ago = ({ nowMs }: Pick<Evidence, 'nowMs'>, atMs: number): string =>
   `${formatDuration(Math.max(0, nowMs - atMs))} ago`
 
 export const recordAt = (

@@ -21,7 +21,7 @@ export interface Reader {
 
 /** The client histories of all brokers in this process, indexed for the checks. */
 export class HistoryView {
-  /** False for brokers in other processes. Everything is then empty. */
+  /** False for brokers in other processes. It then has no clients, or only those of a proxy. */
   readonly isRecorded: boolean
   readonly connections: readonly ConnectionHistory[]
   /** Newest first. */
@@ -51,7 +51,7 @@ export class HistoryView {
     this.topicName = topicName
     this.sinceMs = sinceMs
     this.isFormerId = isFormerId
-    this.isRecorded = histories.length > 0
+    this.isRecorded = histories.some(({ seesAllClients }) => seesAllClients)
     this.connections = histories
       .flatMap(({ connections }) => connections)
       .filter((each) => isClient(each) && (each.closedMs ?? Infinity) >= sinceMs)
@@ -60,8 +60,8 @@ export class HistoryView {
       .filter((each) => isClient(each.connection) && !isLookup(each) && each.lastMs >= sinceMs)
       .sort((a, b) => b.lastMs - a.lastMs)
     this.rejectedWrites = this.#recent(histories.flatMap((each) => each.rejectedWrites.all))
-    const members = histories
-      .flatMap(({ members }) => members.all)
+    const members = [...new Set(histories.map((each) => each.members))]
+      .flatMap(({ all }) => all)
       .filter((member) => endOf(member) >= sinceMs)
       .sort((a, b) => a.assignedMs - b.assignedMs)
     this.members = Map.groupBy(members, ({ groupId }) => groupId)
@@ -103,6 +103,11 @@ export class HistoryView {
 
   wasDeleted(name: string): boolean {
     return this.histories.some(({ deletedTopics }) => [...deletedTopics.values()].includes(name))
+  }
+
+  /** Whether a broker has recorded the deletion of a topic id. Otherwise, the name of a former id is inferred. */
+  isDeletedId(id: string): boolean {
+    return this.histories.some(({ deletedTopics }) => deletedTopics.has(id))
   }
 
   wasDeletedByClient(name: string): boolean {
@@ -152,6 +157,10 @@ export const endOf = ({ leftMs, connection }: MemberHistory): number =>
   leftMs ?? connection.closedMs ?? Infinity
 
 export const isOpen = ({ closedMs }: ConnectionHistory): boolean => closedMs === undefined
+
+/** Whether a client id is empty or the default of a library, so that unrelated clients share it. */
+export const isDefaultClientId = (clientId: string): boolean =>
+  /^(|kafkajs|rdkafka|sarama|kgo|(aiokafka-|kafka-python-)?producer-\d+)$/.test(clientId)
 
 /** Returns the client id, or the address if there is none. */
 export const clientName = ({ clientId, address }: ConnectionHistory): string =>

@@ -53,7 +53,7 @@ export async function shareStateOf(
       ),
     )
     const isAtEnd = progress.startOffset === highWatermark && highWatermark > logStartOffset
-    if (isAtEnd && past.length === 0 && !hasEvicted) passedOver.push({ topic, partition })
+    if (isAtEnd && shared.resetOffset === highWatermark) passedOver.push({ topic, partition })
   }
   const byMember = Map.groupBy(acquired, ({ memberId }) => memberId)
   const holdings = [...byMember.values()].map((runs) => runs.reduce(combine))

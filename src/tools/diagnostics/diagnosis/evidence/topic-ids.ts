@@ -1,5 +1,6 @@
 // Relates the ids of deleted topics to their names.
 
+import { ZERO_UUID } from '../../../../protocol/codec/index.ts'
 import type { MetadataResponse } from '../../../../protocol/schema/metadata.ts'
 import type { ClientHistory } from '../../history/client-history.ts'
 import type { ConnectionHistory } from '../../history/connection-history.ts'
@@ -19,7 +20,10 @@ export function formerTopicNames(histories: readonly ClientHistory[], current: N
   const connections = histories.flatMap((each) => each.connections)
   const unknown = histories
     .flatMap(({ failures }) => failures.all)
-    .filter(({ error, topic = '' }) => error === 'UNKNOWN_TOPIC_ID' && !deleted.has(topic))
+    .filter(
+      ({ error, topic = '' }) =>
+        error === 'UNKNOWN_TOPIC_ID' && topic !== ZERO_UUID && !deleted.has(topic),
+    )
   for (const [clientId, failures] of Map.groupBy(
     unknown,
     ({ connection }) => connection.clientId,

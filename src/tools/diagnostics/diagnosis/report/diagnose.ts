@@ -1,6 +1,6 @@
 import { WorkBudget } from '../../../../env/time/scheduler.ts'
 import { counted } from '../../../../util/format.ts'
-import { describeClients, MAX_CLIENTS } from '../activity/activity.ts'
+import { type DescribedClient, describeClients, MAX_CLIENTS } from '../activity/activity.ts'
 import { activityContext } from '../activity/context.ts'
 import { hintsFor } from '../activity/hints.ts'
 import type { Checked, ClientActivity, Hint } from '../activity/model.ts'
@@ -99,11 +99,21 @@ export const EMPTY_DIAGNOSIS: Diagnosis = {
   checked: null,
 }
 
+export interface Observation {
+  readonly evidence: Evidence
+  readonly diagnosis: Diagnosis
+  /** The clients of {@link Diagnosis.activity}, with their connections. */
+  readonly clients: readonly DescribedClient[]
+}
+
+export const diagnose = async (...input: Parameters<typeof observe>): Promise<Diagnosis> =>
+  (await observe(...input)).diagnosis
+
 /** @param others the findings of checks that read records or the journal, which a caller can cache */
-export async function diagnose(
+export async function observe(
   evidence: Evidence,
   others: readonly SubjectFinding[] = [],
-): Promise<Diagnosis> {
+): Promise<Observation> {
   const findings: SubjectFinding[] = []
   // On a busy event loop, each yield is slow, so a small diagnosis avoids them.
   const work = new WorkBudget(ITEMS_PER_SLICE)
@@ -117,11 +127,12 @@ export async function diagnose(
     (a, b) => a.ageMs - b.ageMs,
   )
   const context = await activityContext(evidence)
-  const activity = await describeClients(context)
+  const clients = await describeClients(context)
+  const activity = clients.map((each) => each.activity)
   const all = listProblems([...findings, ...(await consumerNotes(context)), ...others], evidence)
   const truncation =
     activity.length === MAX_CLIENTS ? [`Only the newest ${MAX_CLIENTS} clients are listed.`] : []
-  return {
+  const diagnosis = {
     problems: all.filter(isProblem),
     notes: all.filter((each) => !isProblem(each)),
     recentFailures,
@@ -134,6 +145,7 @@ export async function diagnose(
       groups: evidence.groups.length,
     },
   }
+  return { evidence, diagnosis, clients }
 }
 
 function limitationsOf({ omittedGroups, isCoordinatorMissing }: Evidence): readonly string[] {

@@ -1,6 +1,5 @@
 // Sentences about group members for the test report.
 import { listText } from '../../../../util/format.ts'
-import type { JournalEntry } from '../../journal-entry.ts'
 import type { LocalBrokers } from '../../local-broker.ts'
 import type { GroupDetail } from '../evidence/group-detail.ts'
 import { namesOf } from '../evidence/rebalance.ts'
@@ -18,24 +17,6 @@ export function olderMembers(
   return [
     `${groupId}: ${named(older, members)} connected before this test began, and ${named(newer, members)} during it. A consumer that an earlier test left running takes a share of the records.`,
   ]
-}
-
-/** Names the members that a rebalance waits for, according to the journal. */
-export function awaitedMembers(
-  { groupId, members }: GroupDetail,
-  requests: readonly JournalEntry[],
-): readonly string[] {
-  const joining = new Set(
-    requests
-      .filter(({ api, outcome }) => api === 'JoinGroup' && outcome === undefined)
-      .filter(({ request }) => request.groupId === groupId)
-      .map(({ request, clientId }) => request.memberId || clientId),
-  )
-  const missing = members.filter(
-    (each) => !joining.has(each.memberId) && !joining.has(each.clientId),
-  )
-  if (joining.size === 0 || missing.length === 0) return []
-  return [`The journal has no pending JoinGroup request from ${named(missing, members)}.`]
 }
 
 /** Names the groups in which a virtual clock, which only an advance moves, has expired a connected member. */

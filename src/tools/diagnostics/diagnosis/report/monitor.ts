@@ -16,7 +16,7 @@ import { groupsByActivity } from '../evidence/group-activity.ts'
 import { type GroupDetail, groupDetails } from '../evidence/group-detail.ts'
 import { GROWTH_MS, HISTORY_MS, LagHistory, type LagPoint } from '../evidence/lag-history.ts'
 import type { SubjectFinding } from '../rules/finding.ts'
-import { type Diagnosis, diagnose } from './diagnose.ts'
+import { type Observation, observe } from './diagnose.ts'
 
 const SAMPLE_MS = 5000
 /** Both the timer and a diagnosis take samples. */
@@ -29,11 +29,6 @@ export interface MonitorOptions {
   readonly clock: Clock
   readonly source: () => Omit<EvidenceSource, 'nowMs'>
   readonly journal: () => readonly JournalEntry[]
-}
-
-export interface Observation {
-  readonly evidence: Evidence
-  readonly diagnosis: Diagnosis
 }
 
 /** Diagnoses a cluster on request, and then samples its live groups to find a lag that grows over time. */
@@ -81,9 +76,9 @@ export class ProblemMonitor {
     if (this.#duplicates === undefined || evidence.nowMs - this.#duplicates.atMs >= SAMPLE_MS) {
       this.#duplicates = { atMs: evidence.nowMs, findings: this.#findDuplicates(evidence) }
     }
-    const found = await diagnose({ ...evidence, target }, await this.#duplicates.findings)
-    const limitations = [...found.limitations, ...this.#limitations(evidence)]
-    return { evidence, diagnosis: { ...found, limitations } }
+    const found = await observe({ ...evidence, target }, await this.#duplicates.findings)
+    const limitations = [...found.diagnosis.limitations, ...this.#limitations(evidence)]
+    return { ...found, diagnosis: { ...found.diagnosis, limitations } }
   }
 
   /** By group id. */
@@ -179,7 +174,7 @@ export class ProblemMonitor {
       yield `The lag has been watched for ${Math.round(watchedMs / 1000)} s; a growing lag takes ${formatDuration(GROWTH_MS)} to appear.`
     }
     if (!history.isRecorded) {
-      yield 'Loops, expired sessions and duplicates are found only on a samsa broker.'
+      yield 'Expired sessions, duplicates and lost writes are found only on a samsa broker.'
       return
     }
     const producers = history.connections.filter(({ writes }) => writes.size > 0)

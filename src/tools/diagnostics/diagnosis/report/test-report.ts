@@ -26,9 +26,8 @@ import { localEvidence } from '../evidence/local-group-state.ts'
 import { haveSameNumbers } from '../evidence/spelling.ts'
 import type { TopicReads } from '../evidence/topic-reads.ts'
 import { countRecords, topicStates } from '../evidence/topic-state.ts'
-import { affecting, diagnose, findingsOf } from './diagnose.ts'
-import { awaitedMembers, evictedByClock, olderMembers } from './member-notes.ts'
-import type { Observation } from './monitor.ts'
+import { affecting, findingsOf, type Observation, observe } from './diagnose.ts'
+import { evictedByClock, olderMembers } from './member-notes.ts'
 import { subjectText } from './problems.ts'
 
 /** Maximum number of lines per section, and of characters per line. */
@@ -145,7 +144,7 @@ const NOTHING =
 export async function testReport(source: ReportSource): Promise<TestReport> {
   let pending: Promise<Observation> | undefined
   const observation = (): Promise<Observation> => {
-    pending ??= observe(source)
+    pending ??= observeTest(source)
     return pending
   }
   const sections = await Promise.all(
@@ -244,7 +243,7 @@ function subjectOf({ request }: JournalEntry, omitted: readonly string[] = []): 
   return names.length === 0 ? '' : ` for ${listed(names)}`
 }
 
-async function observe(source: ReportSource): Promise<Observation> {
+async function observeTest(source: ReportSource): Promise<Observation> {
   const { deliveries, histories, capture, clocks, sinceMs, requests } = source
   const brokers = source.running()
   const evidence = await gatherEvidence({
@@ -256,7 +255,7 @@ async function observe(source: ReportSource): Promise<Observation> {
     nowMs: clocks.pacing.monotonicMs(),
     hasFault: (api, failure) => entriesOf(requests, api, failure).some(isInjected),
   })
-  return { evidence, diagnosis: await diagnose(evidence, await splitKeys(evidence)) }
+  return observe(evidence, await splitKeys(evidence))
 }
 
 async function rejectedWrites({ observation }: SectionSource): Promise<readonly string[]> {
@@ -295,10 +294,7 @@ async function groups(source: SectionSource): Promise<readonly string[]> {
     ({ state, groupId }) => state !== 'Dead' || affecting(groupId, diagnosis.problems).length > 0,
   )
   const textsOf = (group: GroupDetail): readonly string[] =>
-    findingsOf(diagnosis, group.groupId).flatMap(({ rule, text, exchange }) => {
-      const isUncaptured = rule === 'rebalancing' && exchange === undefined
-      return isUncaptured ? [text, ...awaitedMembers(group, source.requests)] : text
-    })
+    findingsOf(diagnosis, group.groupId).map(({ text }) => text)
   const lines = details
     .map((group) => ({ group, findings: textsOf(group) }))
     .sort((a, b) => b.findings.length - a.findings.length)

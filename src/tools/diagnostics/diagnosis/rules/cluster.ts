@@ -6,6 +6,13 @@ export const ADVERTISED_CONTROLLER = {
   remedy: 'Set `advertised.listeners` to the port of a broker listener.',
 }
 
+/** Replaces the texts of `broker-down`. */
+export const INJECTED_OUTAGE = {
+  title: 'Injected fault affects a broker',
+  cause: 'A fault from the console, the control API or the test is active.',
+  remedy: 'End the fault on the Faults page of the console, or where it was injected.',
+}
+
 export const CLUSTER_RULES = {
   'broker-down': {
     tone: 'bad',

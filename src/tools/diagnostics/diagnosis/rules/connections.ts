@@ -20,7 +20,7 @@ export const CONNECTION_RULES = {
     tone: 'bad',
     title: 'TLS handshake failed',
     cause:
-      'One side rejected the certificate of the other, or they share no TLS version or cipher suite.',
+      'Possible causes: one side rejects the certificate of the other, or they share no TLS version or cipher suite.',
     remedy: ({ setting }) =>
       `Trust the CA of the broker with ${setting('ssl.truststore.location')}, and connect to a host name in the certificate. Add a client certificate if the listener requires one.`,
   },
@@ -96,7 +96,8 @@ export const CONNECTION_RULES = {
   'no-response': {
     tone: 'bad',
     title: 'Request has no response',
-    cause: 'The broker is paused or overloaded, waits for replicas, or has an injected fault.',
+    cause:
+      'Possible causes: the broker is paused or overloaded, waits for replicas, or has an injected fault.',
     remedy: ({ command }) =>
       `Check the brokers with ${command('brokers')}, and remove injected faults.`,
   },
@@ -104,7 +105,7 @@ export const CONNECTION_RULES = {
     tone: 'info',
     title: 'Client has many open connections',
     cause:
-      'An application that creates a client for each request, and does not close it, leaks connections.',
-    remedy: 'Create one producer for the process, and reuse it.',
+      'Many instances may share this client id, or the application may create clients without closing them.',
+    remedy: 'If the number keeps growing, create one client for the process, and reuse it.',
   },
 } as const satisfies Record<string, Rule>

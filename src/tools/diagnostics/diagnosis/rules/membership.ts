@@ -47,7 +47,7 @@ export const MEMBERSHIP_RULES = {
   'session-expired': {
     tone: 'warn',
     title: 'Session of a connected member expired',
-    cause: 'The client stopped sending heartbeats.',
+    cause: 'The coordinator received no heartbeat within the session timeout.',
     remedy: keepSession,
     absorbs: ['consumer-loop', ...MEMBER_SYMPTOMS],
   },
@@ -70,12 +70,21 @@ export const MEMBERSHIP_RULES = {
     remedy: closeOnExit,
     absorbs: ['long-rebalance', 'rebalancing'],
   },
+  'absent-member': {
+    tone: 'info',
+    title: 'Group waits for a member that has not reconnected',
+    cause:
+      'The coordinator has restarted or moved. The member may have exited, or may still be looking for the coordinator.',
+    remedy: 'Wait until the member reconnects or its session expires.',
+    absorbs: ['long-rebalance', 'rebalancing'],
+  },
   'lost-group': {
     tone: 'bad',
-    title: 'Group of a running consumer no longer exists',
+    title: 'Group of a running consumer does not exist',
     cause:
-      'The group was deleted, as by `samsa up --fresh`. With `group.protocol=consumer`, Java and librdkafka do not join it again.',
-    remedy: 'Restart the consumer.',
+      'The client sends a member epoch for a group that the coordinator does not have. The group may have been deleted, as by `samsa up --fresh`, or the client may never have joined with the epoch 0.',
+    remedy:
+      'Restart the consumer, which may not join again by itself. In a client of your own, join with the member epoch 0.',
     absorbs: ['failed-request', 'offset-out-of-range'],
   },
   'commit-rejected': {
@@ -97,8 +106,10 @@ export const MEMBERSHIP_RULES = {
   'long-rebalance': {
     tone: 'info',
     title: 'Rebalance takes long',
-    cause: 'The coordinator waits until every member has finished its records and rejoined.',
-    remedy: 'Process fewer records for each poll.',
+    cause:
+      'The coordinator waits until every member has rejoined, or has released its revoked partitions.',
+    remedy:
+      'If the member is still processing, process fewer records for each poll. In a client of your own, send the remaining partitions in `topicPartitions` of ConsumerGroupHeartbeat.',
   },
   rebalancing: {
     tone: 'info',
@@ -110,7 +121,7 @@ export const MEMBERSHIP_RULES = {
     tone: 'info',
     title: 'Client joins repeatedly',
     cause:
-      'The application restarts or recreates its consumer, and each join rebalances the group.',
+      'Each join rebalances the group. The application may be restarting or recreating its consumer.',
     remedy:
       'Unless this is a periodic job or a deployment, look for errors in its log, and reuse the consumer.',
   },

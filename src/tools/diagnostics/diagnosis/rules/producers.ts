@@ -7,7 +7,7 @@ export const PRODUCER_RULES = {
     tone: 'warn',
     title: 'Topic does not exist',
     cause:
-      'The name is misspelled, or the topic has not been created. Many consumers do not create topics automatically.',
+      'The name may be misspelled, or the topic may not have been created yet. Many consumers do not create topics automatically.',
     remedy: ({ topics, command }) =>
       `Correct the name in the client, or ${topics ? `run ${command('topics create', topics)}` : 'create the topic'}.`,
   },
@@ -122,13 +122,14 @@ export const PRODUCER_RULES = {
   'split-keys': {
     tone: 'info',
     title: 'Keys are in several partitions',
-    cause: 'The producers select partitions differently, or the number of partitions has changed.',
+    cause:
+      'The producers may select partitions differently, or the number of partitions may have changed.',
     remedy: 'If the order of each key matters, use the same partitioner in every producer.',
   },
   'skewed-partitions': {
     tone: 'info',
     title: 'One partition has far more records',
-    cause: 'The records have few distinct keys, or the producer selects the partition.',
+    cause: 'The records may have few distinct keys, or the producer may select the partition.',
     remedy: (context) => ['Use keys with more distinct values.', explainLag(context)],
   },
   'retry-without-idempotence': {

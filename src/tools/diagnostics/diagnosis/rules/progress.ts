@@ -4,24 +4,17 @@ import {
   explainLag,
   handleFailure,
   inspectRetried,
-  installCodec,
   readFromStart,
   resumeFetching,
 } from './remedies/consumers.ts'
 import type { Rule } from './rule.ts'
 
 export const PROGRESS_RULES = {
-  'unsupported-codec': {
-    tone: 'warn',
-    title: 'Consumer stopped at a compressed batch',
-    cause: 'Some libraries need an additional package for snappy, lz4 and zstd.',
-    remedy: installCodec,
-    absorbs: ['consumer-loop', ...MEMBER_SYMPTOMS],
-  },
   'consumer-loop': {
     tone: 'warn',
     title: 'Consumer receives the same record repeatedly',
-    cause: 'The application fails at a record, and restarts from it without committing.',
+    cause:
+      'The consumer keeps returning to one offset without committing it. Its handler or deserializer may fail there, or it may seek back.',
     remedy: handleFailure,
     absorbs: MEMBER_SYMPTOMS,
   },
@@ -29,7 +22,7 @@ export const PROGRESS_RULES = {
     tone: 'warn',
     title: 'Consumer exits at a batch without committing it',
     cause:
-      'The application fails at a record or exits before its commit, so the next start receives the same records.',
+      'Several members in succession received the same records, and ended without committing them. The application may fail at a record, or exit before its commit.',
     remedy:
       'Look for the error in the log of the consumer, and handle or skip that record. Commit and close the consumer before it exits.',
     absorbs: ['disconnected-member', 'no-progress', 'no-members'],
@@ -38,7 +31,7 @@ export const PROGRESS_RULES = {
     tone: 'info',
     title: 'Consumer left with uncommitted records',
     cause:
-      'It received records and exited before it committed them. It failed, was stopped, or needed no more records.',
+      'It received records, and ended without committing them. It may have failed, been stopped, or needed no more records.',
     remedy: 'If it should have continued, look for an error in its log.',
     absorbs: ['no-members'],
   },
@@ -46,8 +39,8 @@ export const PROGRESS_RULES = {
     tone: 'warn',
     title: 'Committed offset is one too low',
     cause:
-      'The consumer commits the offset of the last processed record, so it receives that record again after each restart.',
-    remedy: 'Commit the offset of the last processed record plus 1.',
+      'The committed offset is that of the last record, so the consumer receives that record again after each restart.',
+    remedy: 'If it has processed that record, commit its offset plus 1.',
     absorbs: ['consumer-loop', ...MEMBER_SYMPTOMS],
   },
   'no-progress': {
@@ -60,7 +53,7 @@ export const PROGRESS_RULES = {
   'growing-lag': {
     tone: 'warn',
     title: 'Lag keeps growing',
-    cause: 'The group processes records more slowly than they are produced.',
+    cause: 'The group commits records more slowly than they are produced.',
     remedy: (context) => ['Make the handler faster.', explainLag(context)],
   },
   'offset-out-of-range': {
@@ -72,16 +65,28 @@ export const PROGRESS_RULES = {
       `Set ${context.setting('auto.offset.reset=earliest')}.`,
       readFromStart(context),
     ],
+    absorbs: ['commit-outside-log'],
+  },
+  'commit-outside-log': {
+    tone: 'info',
+    title: 'Committed offset is outside the log',
+    cause:
+      'A consumer cannot fetch from that offset, so `auto.offset.reset` decides where it continues.',
+    remedy: (context) => [
+      `To read the remaining records, set ${context.setting('auto.offset.reset=earliest')}.`,
+      readFromStart(context),
+    ],
   },
   'offset-deleted': {
     tone: 'warn',
     title: 'Consumer skipped records after an offset reset',
     cause:
-      'Its offset was out of range, and `auto.offset.reset=latest` moved it past the remaining records.',
+      'Its offset was out of range, and it continued after the remaining records, as with `auto.offset.reset=latest`.',
     remedy: (context) => [
       `Set ${context.setting('auto.offset.reset=earliest')}, and commit only offsets that exist.`,
       readFromStart(context),
     ],
+    absorbs: ['commit-outside-log'],
   },
   'recreated-topic': {
     tone: 'bad',
@@ -93,13 +98,13 @@ export const PROGRESS_RULES = {
       readFromStart(context),
       'In tests, the reset `keep-topics` keeps the ids.',
     ],
-    absorbs: MEMBER_SYMPTOMS,
+    absorbs: ['commit-outside-log', ...MEMBER_SYMPTOMS],
   },
   'not-fetching': {
     tone: 'info',
     title: 'Member sends heartbeats but no fetches',
     cause:
-      'It has paused its partitions, is still processing earlier records, or fails to deserialize a record in every poll.',
+      'It may have paused its partitions, be processing earlier records, or fail to deserialize a record in every poll.',
     remedy: resumeFetching,
   },
   'still-processing': {
@@ -111,22 +116,16 @@ export const PROGRESS_RULES = {
   'retried-record': {
     tone: 'info',
     title: 'Consumer moved on after retrying a record',
-    cause: 'Its last attempt succeeded, or an error handler discarded the record.',
+    cause:
+      'Its last attempt may have succeeded, or an error handler may have discarded the record.',
     remedy: inspectRetried,
   },
   'not-committing': {
     tone: 'info',
     title: 'Member fetches but does not commit',
-    cause: 'It commits rarely or never, or is still processing the records.',
+    cause: 'It may commit rarely or never, or still be processing the records.',
     remedy: commitProgress,
     absorbs: ['no-committed-offset'],
-  },
-  'shared-client-id': {
-    tone: 'info',
-    title: 'Consumers share a client id',
-    cause:
-      'A Fetch request names no group, so consumers with one client id cannot always be distinguished.',
-    remedy: ({ setting }) => `Give each consumer its own ${setting('client.id')}.`,
   },
   'no-committed-offset': {
     tone: 'info',
@@ -168,7 +167,7 @@ export const PROGRESS_RULES = {
   'fetched-uncommitted': {
     tone: 'info',
     title: 'Fetched records are not committed',
-    cause: 'The application is processing them, or has not committed yet.',
+    cause: 'The application may still be processing them, or its commit may not be due.',
     remedy: 'Wait for the next commit.',
   },
   'empty-topic': {

@@ -30,7 +30,9 @@ export const RULES: Readonly<Record<RuleName, Rule<RuleName>>> = DECLARED
 /** The notes that often show a fault, most likely first. All other notes follow them. */
 export const NOTE_ORDER: readonly RuleName[] = [
   'write-not-repeated',
+  'commit-outside-log',
   'many-connections',
+  'absent-member',
   'no-progress',
   'not-fetching',
   'retried-record',

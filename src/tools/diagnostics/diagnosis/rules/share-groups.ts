@@ -14,7 +14,7 @@ export const SHARE_GROUP_RULES = {
   'records-held': {
     tone: 'info',
     title: 'Member holds unacknowledged records',
-    cause: 'It is still processing them.',
+    cause: 'It may still be processing them, or may not acknowledge its records.',
     remedy: 'Acknowledge them before their lock expires.',
   },
   'all-acquired': {

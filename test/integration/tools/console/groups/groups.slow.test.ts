@@ -7,7 +7,7 @@ import { groupsOverview } from '../../../../../src/tools/console/groups/overview
 import { planReset, reset } from '../../../../../src/tools/console/groups/reset.ts'
 import { gatherEvidence } from '../../../../../src/tools/diagnostics/diagnosis/evidence/evidence.ts'
 import { groupDetail } from '../../../../../src/tools/diagnostics/diagnosis/evidence/group-detail.ts'
-import { diagnose } from '../../../../../src/tools/diagnostics/diagnosis/report/diagnose.ts'
+import { observe } from '../../../../../src/tools/diagnostics/diagnosis/report/diagnose.ts'
 import { assertMatch } from '../../../../support/assert-match.ts'
 import { startKafka } from '../../../../support/client/kafka-fixture.ts'
 
@@ -15,7 +15,7 @@ const records = [0, 0, 0, 1].map((partition) => ({ value: 'x', partition, timest
 
 async function overview(brokers: Brokers, filter?: string) {
   const evidence = await gatherEvidence({ brokers, wallMs: 0, nowMs: 0 })
-  return groupsOverview({ evidence, diagnosis: await diagnose(evidence) }, filter)
+  return groupsOverview(await observe(evidence), filter)
 }
 
 t.test('describes the members, assignment and lag of a group', async (t) => {

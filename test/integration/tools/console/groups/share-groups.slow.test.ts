@@ -84,3 +84,14 @@ t.test('explains why a share group that started at the end is idle', async (t) =
   assertMatch(t, partitions, [{ committed: 0, lag: 2 }])
   assertMatch(t, findings, [{ text: /^The group has no members, and a lag of 2/ }])
 })
+
+t.test('a share group that has accepted all records did not start at the end', async (t) => {
+  const { control, member, findingsOf } = await start(t)
+  const first = await member('first')
+  await first.fetch()
+  await first.acknowledge({ topic: 'jobs', first: 0, last: 1 })
+  // A restart also discards the history of the deliveries in a broker without test features.
+  await control.broker.restart()
+  await (await member('next')).fetch()
+  t.notMatch((await findingsOf('next')).join(), /start offset/)
+})

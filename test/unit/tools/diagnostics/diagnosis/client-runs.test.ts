@@ -38,7 +38,13 @@ class World {
   }
 
   send(peer: Peer, apiKey: ApiKey, request: object, response: object): void {
-    const context = { peer, apiKey, clientId: 'shared', throttleTimeMs: 0 } as RequestContext
+    const context = {
+      principal: 'User:ANONYMOUS',
+      peer,
+      apiKey,
+      clientId: 'shared',
+      throttleTimeMs: 0,
+    } as RequestContext
     this.history.received(context, request)
     this.history.responded(context, request, response)
   }

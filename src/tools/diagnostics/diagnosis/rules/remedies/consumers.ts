@@ -23,7 +23,7 @@ export const keepSession: Remedy = ({ library, setting }) => [
 
 export const explainLag = ({ groupId, command }: RemedyContext): string | false =>
   groupId !== undefined &&
-  `If the group lags, ${command('groups describe --lag', [groupId])} shows whether a key, a partition or a consumer is the cause.`
+  `If the group lags, ${command('groups describe --lag', [groupId])} shows whether a key, a partition or a consumer has most of the lag.`
 
 export const closeOnExit: Remedy = ({ library }) => [
   library === 'NestJS'
@@ -116,27 +116,18 @@ export const refreshAssignment: Remedy = (context) => [
     `To find new partitions sooner, lower ${context.setting('metadata.max.age.ms')}.`,
 ]
 
-const NODE_CODECS =
-  'Install a package for the codec, and register it in `CompressionCodecs` of kafkajs.'
+const NODE_CODECS = 'install a package for it, and register that in `CompressionCodecs` of kafkajs'
 const CODECS: Sentences = {
   kafkajs: NODE_CODECS,
   NestJS: NODE_CODECS,
-  'kafka-python': 'Install `kafka-python[snappy,lz4,zstd]`.',
-  aiokafka: 'Install `aiokafka[snappy,lz4,zstd]`.',
+  'kafka-python': 'install `kafka-python[snappy,lz4,zstd]`',
+  aiokafka: 'install `aiokafka[snappy,lz4,zstd]`',
 }
 
 export const mayLackCodecs = (library: Library | undefined): boolean =>
   library === undefined || library in CODECS
 
-const codecSentence = (library: Library | undefined): string =>
-  (library && CODECS[library]) ?? 'Install the codec in the consumer.'
-
 export const checkCodec: Remedy = ({ library }) => [
-  codecSentence(library),
-  'If the consumer already has the codec, look in its log for an error of the handler or deserializer, and handle it.',
-]
-
-export const installCodec: Remedy = ({ library }) => [
-  codecSentence(library),
-  'For new records, you can instead use gzip in the producer.',
+  'Look for the error in the log of the consumer, and handle it if it is from the handler or deserializer.',
+  `If it names the codec, ${(library && CODECS[library]) ?? 'install that in the consumer'}.`,
 ]

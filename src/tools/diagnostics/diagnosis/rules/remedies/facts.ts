@@ -55,7 +55,7 @@ function librariesOf(
     return history.connections.filter((each) => each.clientId === name).map(libraryOf)
   const isAffected = (memberId: string, ownClientId: string): boolean =>
     (memberIds?.includes(memberId) ?? true) && (clientId ?? ownClientId) === ownClientId
-  if (history.isRecorded) {
+  if (history.isRecorded || subject.groups.some((id) => history.members.has(id))) {
     return subject.groups
       .flatMap((groupId) => history.members.get(groupId) ?? [])
       .filter(({ memberId, connection }) => isAffected(memberId, connection.clientId))
