@@ -247,11 +247,15 @@ const LAG = 'The high watermark minus the offset, or 0 if no readable records re
 const placeFields = { topic: text(), partition: integer() }
 const commitFields = { ...placeFields, offset: integer(), metadata: nullable(text()) }
 const lagIfKnown = nullable(integer(`${LAG} Null if it is unknown, as without a leader.`))
+const outsideLog = object({
+  logStartOffset: integer('The first offset of the log. A lower commit has lost unread records.'),
+  highWatermark: integer('The end of the log. A higher commit is not a valid position.'),
+})
 
 export const CommittedOffset = object({ ...commitFields, lag: integer(LAG) })
 export const CommittedOffsets = object(
   {
-    offsets: list(object({ ...commitFields, lag: lagIfKnown })),
+    offsets: list(object({ ...commitFields, lag: lagIfKnown }, { outsideLog })),
     uncommitted: list(
       object({ ...placeFields, lag: lagIfKnown }),
       'The assigned partitions without a committed offset.',

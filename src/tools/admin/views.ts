@@ -219,7 +219,11 @@ export interface GroupProgress {
 export interface GroupReport {
   /** Present if a lag is based on a follower's offsets. See {@link PartitionView.isLocalReplica}. */
   readonly usesLocalReplicas?: boolean
-  readonly offsets: readonly (CommittedOffset & { readonly lag: number | null })[]
+  readonly offsets: readonly (CommittedOffset & {
+    readonly lag: number | null
+    /** The bounds of the log. Present if the offset is outside them. */
+    readonly outsideLog?: { readonly logStartOffset: number; readonly highWatermark: number }
+  })[]
   /** The assigned partitions without a committed offset, sorted by topic and partition. */
   readonly uncommitted: readonly {
     readonly topic: string

@@ -14,6 +14,7 @@ import type {
 import { groupRows, type StartOffsetLookup, topicsOfMember } from './group-rows.ts'
 import { committedOffsets, describeGroup } from './groups.ts'
 import { PartitionMap } from './offsets.ts'
+import { outsideLogText } from './outside-log.ts'
 import { shareOffsets } from './share-groups.ts'
 import { waitForMarkers } from './transactions.ts'
 
@@ -108,7 +109,9 @@ export class InspectedGroup implements GroupView {
     const isKnown =
       unavailable.length + unknown.length === 0 && others.every((each) => each.lag !== null)
     return {
-      offsets: all.map(withLag),
+      offsets: all
+        .map(withLag)
+        .map((each) => (group.type === 'share' ? each : withBounds(each, partitions))),
       uncommitted: uncommitted.map(withLag),
       lag: isKnown ? lag : null,
       ...(usesLocalReplicas && { usesLocalReplicas }),
@@ -187,6 +190,16 @@ export class InspectedGroup implements GroupView {
     await waitForMarkers(brokers, names, clock)
     return partitions(names)
   }
+}
+
+/** Adds the bounds of the log to an offset that is outside them. */
+function withBounds<C extends CommittedOffset>(commit: C, partitions: PartitionsByTopic): C {
+  const view = partitions.get(commit.topic)?.[commit.partition]
+  // A follower can be behind the commit.
+  if (!view?.isAvailable || view.isLocalReplica) return commit
+  if (outsideLogText(commit.offset, view) === undefined) return commit
+  const { logStartOffset, highWatermark } = view
+  return { ...commit, outsideLog: { logStartOffset, highWatermark } }
 }
 
 const keyOf = ({ topic, partition }: TopicPartition): string => `${topic}/${partition}`

@@ -1,23 +1,19 @@
 // Finds how old a group's lag is, whether it shrinks, and where it comes from. It works with any Kafka cluster.
 
-import type { TopicPartition } from '../../../protocol/topic-partition.ts'
+import { partitionName, type TopicPartition } from '../../../protocol/topic-partition.ts'
 import type { Brokers } from '../../cluster-client/brokers.ts'
 import type { GroupMemberView } from '../views.ts'
-import {
-  type LagRow,
-  type LagTrend,
-  type OffsetSamples,
-  QUIET_MS,
-  total,
-  trendOf,
-} from './lag-rates.ts'
+import { hasUnread, MAX_SEARCHED_BYTES } from './lag.ts'
+import { type LagRow, type LagTrend, type OffsetSamples, total, trendOf } from './lag-rates.ts'
 import {
   firstUnread,
   type KeySample,
+  MAX_PARTITIONS,
   type OldestRecord,
   oldestUnread,
   sampleKeys,
 } from './lag-records.ts'
+import { offsetsAt, partitionIndexes } from './offsets.ts'
 
 /** The lag is concentrated if some partitions each have this multiple of the next one's. */
 const LAG_GAP = 3
@@ -48,7 +44,7 @@ export interface LagCause {
   /**
    * - `recent`: the unread records are too new to show a cause.
    * - `hot-key`, `hot-partition`: a partition with most of the lag also receives more records.
-   * - `member`, `partition`: it does not, so its consumer is the cause.
+   * - `member`, `partition`: it does not, or that is unknown.
    * - `spread`: no partition stands out.
    */
   readonly kind:
@@ -62,8 +58,11 @@ export interface LagCause {
     | 'member'
     | 'partition'
     | 'spread'
-  /** The partitions that it concerns, the largest lag first, with their first unread offsets. */
-  readonly partitions: readonly (TopicPartition & { readonly offset: number })[]
+  /** The partitions that it concerns, the largest lag first, with their first unread offsets and their times without a commit. */
+  readonly partitions: readonly (TopicPartition & {
+    readonly offset: number
+    readonly quietMs: number
+  })[]
   /** Their fraction of the group's lag. */
   readonly lagShare: number
   /** The client id of the first one's owner. */
@@ -75,7 +74,7 @@ export interface LagCause {
   /** The numbers of partitions and consumers of the topic with the largest lag. */
   readonly topicPartitions: number
   readonly topicConsumers: number
-  /** For a hot partition, its fraction of the topic's records. */
+  /** For a hot partition, its fraction of the topic's records since its oldest unread one. */
   readonly recordShare?: number
   readonly keys?: KeySample
 }
@@ -89,14 +88,14 @@ export interface LagAnalysis {
 
 /** Returns undefined for a group without lag. */
 export async function analyzeLag(
-  brokers: Pick<Brokers, 'leader'>,
+  brokers: Brokers,
   input: LagInput,
 ): Promise<LagAnalysis | undefined> {
   const { rows, samples, wallMs } = input
   if (rows.every(({ lag }) => lag === 0)) return undefined
   const oldest = (await oldestUnread(brokers, rows, wallMs)) ?? null
   const trend = trendOf(rows, samples)
-  const cause = causeOf(input)
+  const cause = await causeOf(brokers, input)
   const isBehind = trend.kind === 'growing' || trend.kind === 'no-commits'
   if (isRecent(oldest) && !isBehind && cause.kind !== 'no-members')
     return { oldest, trend, cause: { ...cause, kind: 'recent' } }
@@ -112,35 +111,38 @@ export async function analyzeLag(
 }
 
 /** Whether a consumer that keeps up can have this lag between two commits. */
-export const isRecent = (oldest: OldestRecord | null | undefined): boolean =>
+const isRecent = (oldest: OldestRecord | null): boolean =>
   oldest?.isExact === true && oldest.ageMs < RECENT_MS
 
 const lagOf = (rows: readonly LagRow[]): number => total(rows, ({ lag }) => lag)
 
-function causeOf({ rows, members, state, samples }: LagInput): LagCause {
+async function causeOf(
+  brokers: Brokers,
+  { rows, members, state, samples }: LagInput,
+): Promise<LagCause> {
   const sorted = rows.toSorted((a, b) => b.lag - a.lag)
   const topics = [...Map.groupBy(sorted, ({ topic }) => topic).values()]
   const topic = topics.reduce((a, b) => (lagOf(b) > lagOf(a) ? b : a))
   const hasCommits = (some: readonly LagRow[]): boolean =>
-    Boolean(samples?.progressOf(some)?.commits)
+    samples?.progressOf(some)?.hasCommits === true
   // librdkafka catches up one partition at a time, so only all partitions of a member show a fault.
   const isOwnerBehind = ({ owner }: LagRow): boolean => {
     const owned = rows.filter((row) => row.owner === owner)
     return NOT_CATCHING_UP.includes(trendOf(owned, samples).kind)
   }
-  const isQuiet = (row: LagRow): boolean =>
-    (samples?.watchedMs ?? 0) >= QUIET_MS && !hasCommits([row])
+  const quietMs = (row: LagRow): number => samples?.progressOf([row])?.quietMs ?? 0
   const cause = (kind: LagCause['kind'], some: readonly LagRow[]): LagCause => ({
     kind,
     partitions: some.map((row) => ({
       topic: row.topic,
       partition: row.partition,
       offset: firstUnread(row),
+      quietMs: quietMs(row),
     })),
     lagShare: lagOf(some) / lagOf(rows),
     clientId: members.find(({ memberId }) => memberId === some[0]!.owner)?.clientId ?? null,
     isOwnerBehind: isOwnerBehind(some[0]!),
-    isStalled: isOwnerBehind(some[0]!) && isQuiet(some[0]!),
+    isStalled: isOwnerBehind(some[0]!) && quietMs(some[0]!) > 0,
     topicPartitions: topic.length,
     topicConsumers: new Set(topic.flatMap(({ owner }) => owner ?? [])).size,
   })
@@ -148,7 +150,7 @@ function causeOf({ rows, members, state, samples }: LagInput): LagCause {
   const holdMost = (some: readonly LagRow[]): boolean => lagOf(some) > lagOf(rows) / 2
   // Consumers that assign partitions themselves commit without being members.
   if (members.length === 0 && !hasCommits(rows)) return cause('no-members', lagging)
-  const blocked = lagging.filter((row) => firstUnread(row) === row.lastStableOffset)
+  const blocked = await blockedPartitions(brokers, lagging)
   if (holdMost(blocked)) return cause('open-transaction', blocked)
   const ownerless = lagging.filter(({ owner }) => owner === null)
   if (REBALANCING.includes(state) && holdMost(ownerless)) return cause('rebalancing', ownerless)
@@ -160,7 +162,7 @@ function causeOf({ rows, members, state, samples }: LagInput): LagCause {
       'spread',
       topic.filter(({ lag }) => lag > 0),
     )
-  const recordShare = hotShare(topic, heavy.length, samples)
+  const recordShare = await hotShare(brokers, topic, heavy.length)
   if (recordShare !== undefined) return { ...cause('hot-partition', heavy), recordShare }
   if (topic.length === 1) return cause('spread', heavy)
   const { owner } = heavy[0]!
@@ -187,21 +189,43 @@ function heavyPartitions(topic: readonly LagRow[]): readonly LagRow[] {
   return []
 }
 
-/** Returns the first partition's fraction of the records, if it receives far more than those with little lag. */
-function hotShare(
-  topic: readonly LagRow[],
-  heavyCount: number,
-  samples: OffsetSamples | undefined,
-): number | undefined {
-  const arrived = topic.map((row) => samples?.progressOf([row])?.produced ?? 0)
-  const retained = topic.map((row) => row.highWatermark - row.logStartOffset)
-  // A few seconds have too few records, and one batch can dominate them.
-  const counts =
-    total(arrived, Number) >= MIN_RECORDS * topic.length && isSpread(arrived) ? arrived : retained
-  const others = counts.slice(heavyCount)
-  if (counts[0]! < MIN_RECORDS || others.length === 0) return undefined
-  const isHot = counts[0]! >= (HOT_FACTOR * total(others, Number)) / others.length
-  return isHot ? counts[0]! / total(counts, Number) : undefined
+/** Returns the partitions whose next record is in or after an open transaction. */
+async function blockedPartitions(
+  brokers: Brokers,
+  lagging: readonly LagRow[],
+): Promise<readonly LagRow[]> {
+  const open = lagging.filter((row) => row.lastStableOffset < row.highWatermark)
+  const budget = { bytes: MAX_SEARCHED_BYTES }
+  const blocked: LagRow[] = []
+  for (const row of open.filter((each) => firstUnread(each) <= each.lastStableOffset)) {
+    // Markers and aborted records can lie between a commit and the last stable offset.
+    const range = { ...row, from: firstUnread(row), to: row.lastStableOffset }
+    if (range.from < range.to && open.indexOf(row) >= MAX_PARTITIONS) continue
+    if (!(await hasUnread(brokers, range, budget).catch(() => true))) blocked.push(row)
+  }
+  return blocked
 }
 
-const isSpread = (counts: readonly number[]): boolean => counts.filter(Boolean).length > 1
+/**
+ * Returns the first partition's fraction of the records since its oldest unread one, if it has received far
+ * more than the partitions with little lag.
+ */
+async function hotShare(
+  brokers: Brokers,
+  topic: readonly LagRow[],
+  heavyCount: number,
+): Promise<number | undefined> {
+  const [first, ...rest] = topic
+  if (first!.lag < MIN_RECORDS || topic.length === heavyCount) return undefined
+  const oldest = await oldestUnread(brokers, [first!], Infinity)
+  if (oldest === undefined) return undefined
+  const starts = await offsetsAt(brokers, partitionIndexes(rest), BigInt(oldest.timestampMs))
+  if (starts.size < rest.length) return undefined
+  const counts = rest.map((row) => {
+    const start = starts.get(partitionName(row))!
+    return start < 0 ? 0 : Math.max(0, row.highWatermark - start)
+  })
+  const others = counts.slice(heavyCount - 1)
+  const isHot = first!.lag >= (HOT_FACTOR * total(others, Number)) / others.length
+  return isHot ? first!.lag / (first!.lag + total(counts, Number)) : undefined
+}

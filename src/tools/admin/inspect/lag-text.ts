@@ -21,7 +21,7 @@ const FIND_ERROR = "look in the consumer's log for an error at the oldest unread
 export const lagAnswers = ({ oldest, trend, cause }: LagAnalysis): LagAnswers => ({
   age: ageText(oldest),
   trend: trendText(trend, oldest?.isExact !== false),
-  cause: [causeText(cause), stallText(cause, trend)].filter(Boolean).join(' '),
+  cause: [causeText(cause), stallText(cause)].filter(Boolean).join(' '),
   remedy: trend.kind === 'shrinking' && !cause.isStalled ? null : remedyText(cause),
 })
 
@@ -41,23 +41,26 @@ function ageText(oldest: OldestRecord | null): string {
 }
 
 function trendText(trend: LagTrend, isExact: boolean): string {
-  const { kind, watchedMs, producedPerSecond, consumedPerSecond, remainingMs } = trend
-  if (producedPerSecond === null) return 'The rates have not been measured.'
-  const time = formatDuration(watchedMs)
-  const arrivals = `${rate(producedPerSecond)} arrived`
-  const rates = `In ${time}, ${arrivals}, and the group committed ${rate(consumedPerSecond ?? 0)}.`
+  const { kind, watchedMs, producedPerSecond, remainingMs, quietMs, consumers } = trend
+  if (producedPerSecond === null) return 'The trend has not been measured.'
   switch (kind) {
     case 'unknown':
-      return `The trend is unknown. In ${time}, ${arrivals}, and a lagging consumer committed too rarely for a rate.`
+      return `The trend is unknown: in ${formatDuration(watchedMs)}, a lagging consumer committed too rarely for a comparison.`
     case 'no-commits':
-      return `The committed offsets are not catching up. In ${time}, ${arrivals}, and no lagging consumer committed progress.`
+      return `${consumers > 1 ? 'A consumer' : 'The group'} has had a lag and committed no progress in the last ${formatDuration(quietMs!)}.`
     case 'growing':
-      return `The group is not catching up: ${consumedPerSecond! > producedPerSecond ? 'a consumer' : 'it'} falls further behind. ${rates}`
+      return changeText(trend, 'grew')
     case 'steady':
-      return `The group is not catching up: the lag stays the same. ${rates}`
+      return changeText(trend, 'hardly changed,')
     case 'shrinking':
-      return `The group is catching up, and will be done in ${isExact ? 'about' : 'no less than'} ${duration(Math.ceil(remainingMs! / 1000) * 1000)}. ${rates}`
+      return `${changeText(trend, 'fell')} At these rates, the group catches up in ${isExact ? 'about' : 'no less than'} ${duration(Math.ceil(remainingMs! / 1000) * 1000)}.`
   }
+}
+
+function changeText(trend: LagTrend, verb: string): string {
+  const { from, to, periodMs } = trend.change!
+  const subject = trend.consumers > 1 ? 'The lag of the slowest consumer' : 'The lag'
+  return `${subject} ${verb} from ${from} to ${to} in the ${formatDuration(periodMs)} up to its last commit. ${rate(trend.producedPerSecond!)} arrived, and the group committed ${rate(trend.consumedPerSecond!)}.`
 }
 
 function causeText(cause: LagCause): string {
@@ -72,25 +75,24 @@ function causeText(cause: LagCause): string {
     case 'rebalancing':
       return 'The cause is unknown, because the group was rebalancing.'
     case 'open-transaction':
-      return `An open transaction holds the records back: ${holds}, all after the last stable offset.`
+      return `${holds}, which an open transaction holds back from \`read_committed\` consumers.`
     case 'unassigned':
       return `${holds}, and no owner.`
     case 'hot-key':
-      return `One key is the cause: ${holds}. ${loadText(cause)}`
     case 'hot-partition':
-      return `Uneven load is the cause: ${holds}. ${loadText(cause)}`
+      return `${holds}. ${loadText(cause)}`
     case 'member':
-      return `One consumer is the cause: ${holds} without far more records than the others, and ${plural(partitions.length, 'belongs', 'belong')} to \`${clientId}\`.`
+      return `${holds}, and ${plural(partitions.length, 'belongs', 'belong')} to \`${clientId}\`.`
     case 'partition':
-      return `${holds} without far more records than the others.${cause.isOwnerBehind ? '' : ' A consumer that catches up can process one partition at a time.'}`
+      return `${holds}.${cause.isOwnerBehind ? '' : ' A consumer that catches up can process one partition at a time.'}`
     case 'spread':
       if (topicPartitions === 1) return `${holds}, and is the only partition of its topic.`
-      return `No single partition or key is the cause: ${partitions.length} of the ${topicPartitions} partitions of \`${topic}\` lag${topicConsumers > 0 ? `, with ${counted(topicConsumers, 'consumer')}` : ''}.`
+      return `No partition stands out: ${partitions.length} of the ${topicPartitions} partitions of \`${topic}\` lag${topicConsumers > 0 ? `, with ${counted(topicConsumers, 'consumer')}` : ''}.`
   }
 }
 
 function loadText({ kind, partitions, recordShare, keys }: LagCause): string {
-  const load = `\`${partitionName(partitions[0]!)}\` receives ${percent(recordShare!)} of the topic's records`
+  const load = `Since its oldest unread record, \`${partitionName(partitions[0]!)}\` has received ${percent(recordShare!)} of the topic's records`
   if (keys === undefined) return `${load}.`
   const sampled = `${percent(keys.share)} of ${keys.records} sampled unread records`
   if (keys.key === null) return `${load}, and ${sampled} have no key.`
@@ -108,10 +110,10 @@ const STALL_KINDS: readonly LagCause['kind'][] = [
 
 const isStalled = (cause: LagCause): boolean => cause.isStalled && STALL_KINDS.includes(cause.kind)
 
-function stallText(cause: LagCause, { watchedMs }: LagTrend): string | undefined {
+function stallText(cause: LagCause): string | undefined {
   if (!isStalled(cause)) return undefined
   const [first] = cause.partitions
-  return `The group has stayed at offset ${first!.offset} of \`${partitionName(first!)}\` for ${formatDuration(watchedMs)}: its consumer is stuck, paused or busy with other partitions, or commits rarely.`
+  return `The group has stayed at offset ${first!.offset} of \`${partitionName(first!)}\` for ${formatDuration(first!.quietMs)}. Its consumer may be stuck, paused or busy with other partitions, or may commit rarely.`
 }
 
 function remedyText(cause: LagCause): string | null {
@@ -140,7 +142,7 @@ function generalRemedy(cause: LagCause): string | null {
         ? 'Make the handler faster, or let the producer use all partitions. One consumer processes the whole partition.'
         : 'Make the handler faster, or spread the keys evenly in the producer. One consumer processes the whole partition.'
     case 'member':
-      return 'Find out why this consumer is slower than the others.'
+      return 'Find out whether this consumer is slower than the others, or has started later.'
     case 'partition':
       if (!cause.isOwnerBehind) return null
       return 'Find out why these records take longer, or whether the consumer has paused the partition.'

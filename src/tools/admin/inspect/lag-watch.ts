@@ -1,4 +1,4 @@
-// Watches the offsets of a lagging group for a few seconds, to measure its rates.
+// Analyzes the lag of a group, and on request watches its offsets to measure the trend.
 
 import { pause } from '../../../env/time/clock.ts'
 import { partitionName, type TopicPartition } from '../../../protocol/topic-partition.ts'
@@ -7,13 +7,11 @@ import type { Brokers } from '../../cluster-client/brokers.ts'
 import type { GroupDescription, GroupReport } from '../views.ts'
 import { committedOffsets } from './groups.ts'
 import { hasUnread } from './lag.ts'
-import { analyzeLag, isRecent, type LagAnalysis } from './lag-analysis.ts'
-import { type LagRow, OffsetSamples, trendOf } from './lag-rates.ts'
+import { analyzeLag, type LagAnalysis } from './lag-analysis.ts'
+import { type LagRow, OffsetSamples } from './lag-rates.ts'
 import { firstUnread, oldestUnread } from './lag-records.ts'
 import { offsetsAt, PartitionMap, partitionIndexes, partitionOffsets } from './offsets.ts'
 
-/** The longest default watch, in ms. It includes two commits at the default interval of 5 s. */
-export const DEFAULT_WATCH_MS = 12_000
 const MIN_INTERVAL_MS = 250
 const MAX_SAMPLES = 100
 /** Up to this lag, the remaining offsets can all be transaction markers. */
@@ -26,10 +24,8 @@ export interface LagWatch {
   readonly hasStartOffsets: boolean
   /** Returns the time for record ages, in ms since the Unix epoch. */
   readonly wallMs: () => number
-  /** By default, only a group with members and older records is watched, and only until its trend is known. */
+  /** The duration of the measurement (default: 0). It ends early without a lag. */
   readonly watchMs?: number | undefined
-  /** Called before the watch, with its longest duration. */
-  readonly onWatch?: (watchMs: number) => void
 }
 
 /**
@@ -40,17 +36,13 @@ export async function watchLag(
   brokers: Brokers,
   watch: LagWatch,
 ): Promise<LagAnalysis | 'caught-up' | undefined> {
-  const { group, report, wallMs } = watch
+  const { group, report, wallMs, watchMs = 0 } = watch
   const hasLag = [...report.offsets, ...(watch.hasStartOffsets ? report.uncommitted : [])].some(
     ({ lag }) => lag,
   )
   if (group.type === 'share' || !hasLag) return undefined
   let rows = await withEstimates(brokers, await firstRows(brokers, watch))
   const samples = new OffsetSamples(MAX_SAMPLES + 1)
-  const isWorthWatching = async (): Promise<boolean> =>
-    group.members.length > 0 && !isRecent(await oldestUnread(brokers, rows, wallMs()))
-  const watchMs = watch.watchMs ?? ((await isWorthWatching()) ? DEFAULT_WATCH_MS : 0)
-  if (watchMs > 0) watch.onWatch?.(watchMs)
   const { clock } = brokers
   samples.add(rows, clock.monotonicMs())
   const endMs = clock.monotonicMs() + watchMs
@@ -58,18 +50,9 @@ export async function watchLag(
     await pause(clock, Math.max(MIN_INTERVAL_MS, watchMs / MAX_SAMPLES))
     rows = await nextRows(brokers, group.groupId, rows)
     samples.add(rows, clock.monotonicMs())
-    if (watch.watchMs === undefined && isMeasured(rows, samples)) break
   }
   const input = { rows, members: group.members, state: group.state, samples, wallMs: wallMs() }
   return (await analyzeLag(brokers, input)) ?? (rows.length > 0 ? 'caught-up' : undefined)
-}
-
-/** A partition without a commit takes the whole watch to count as stalled. */
-function isMeasured(rows: readonly LagRow[], samples: OffsetSamples): boolean {
-  const largest = rows.reduce((a, b) => (b.lag > a.lag ? b : a))
-  return (
-    trendOf(rows, samples).kind !== 'unknown' && Boolean(samples.progressOf([largest])?.commits)
-  )
 }
 
 async function firstRows(

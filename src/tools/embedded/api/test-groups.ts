@@ -142,7 +142,7 @@ export class TestGroup extends InspectedGroup implements TestedGroup {
     // A share group's offsets omit the partitions without a leader.
     const isPartial = lag === null && (await super.describe()).type === 'share'
     if (isPartial || offsets.some((each) => each.lag === null)) this.#rejectUnknownLag()
-    return offsets.map((each) => ({ ...each, lag: each.lag ?? 0 }))
+    return offsets.map(({ outsideLog, ...each }) => ({ ...each, lag: each.lag ?? 0 }))
   }
 
   override async lag(topic?: string): Promise<number> {

@@ -1,4 +1,5 @@
 import { t } from '#tap'
+import { Admin } from '../../../../src/tools/admin/admin.ts'
 import { analyzeLag } from '../../../../src/tools/admin/inspect/lag-analysis.ts'
 import {
   type LagRow,
@@ -7,9 +8,12 @@ import {
 } from '../../../../src/tools/admin/inspect/lag-rates.ts'
 import { lagAnswers } from '../../../../src/tools/admin/inspect/lag-text.ts'
 import { watchLag } from '../../../../src/tools/admin/inspect/lag-watch.ts'
+import { LagHistory } from '../../../../src/tools/diagnostics/diagnosis/evidence/lag-history.ts'
+import { lagRows } from '../../../../src/tools/diagnostics/diagnosis/evidence/lag-rows.ts'
 import { assertMatch } from '../../../support/assert-match.ts'
 import { startKafka } from '../../../support/client/kafka-fixture.ts'
 import { commandLine } from '../../../support/command-line.ts'
+import { diagnoseLater } from '../../../support/problems.ts'
 
 const START_MS = Date.now() - 3_600_000
 const recordsOf = (partition: number, count: number, keyOf: (i: number) => string | null) =>
@@ -30,6 +34,13 @@ const topics = {
   keyed: topicWith(400, (i) => (i % 4 === 0 ? `${i}` : 'acme')),
   varied: topicWith(400, (i) => `${i % 3}`),
   keyless: topicWith(400, () => null),
+  // Partition 0 had the topic to itself for 300 s.
+  widened: {
+    partitions: 4,
+    records: [0, 1, 2, 3].flatMap((partition) =>
+      recordsOf(partition, 400, String).slice(partition === 0 ? 0 : 300),
+    ),
+  },
 }
 const groups = { idle: { offsets: { even: 60 } } }
 const { broker, kafka } = await startKafka(t, { seed: { topics, groups }, controlPort: 0 })
@@ -100,7 +111,7 @@ t.test('each cause has its own remedy', async (t) => {
       /use all partitions/,
     ],
     [rowsOf('even', [2, 1, 80, 70]), 'member', /belong to `worker-b`/, /slower than the others/],
-    [rowsOf('even', [80, 70, 60, 40]), 'spread', /No single partition or key/, /up to 4 consumers/],
+    [rowsOf('even', [80, 70, 60, 40]), 'spread', /No partition stands out/, /up to 4 consumers/],
     [rowsOf('even', [80, 70, 60, 40], 'abcd'), 'spread', /with 4 consumers/, /add partitions/],
     [rowsOf('even', [0, 0, 60, 40], 'ab--'), 'unassigned', /no owner/, /Subscribe/],
     [blocked, 'open-transaction', /open transaction/, /Commit or abort/],
@@ -243,19 +254,139 @@ t.test('the slowest member decides the estimate', async (t) => {
   )
 })
 
-t.test('a partition that has only recently become hot is found by its new records', async (t) => {
-  const rows = rowsOf('even', [90, 0, 0, 0])
-  const samples = new OffsetSamples(2)
-  const arrived = [300, 20, 20, 20]
-  samples.add(
-    rows.map((row, i) => ({ ...row, highWatermark: 100 - arrived[i]! })),
-    0,
-  )
-  samples.add(rows, 5000)
-  assertMatch(t, (await analyze(rows, samples)).cause, {
+t.test('the load of the partitions is compared over the same time', async (t) => {
+  assertMatch(t, (await analyze(rowsOf('widened', [90, 0, 0, 0]))).cause, { kind: 'partition' })
+  assertMatch(t, (await analyze(rowsOf('widened', [400, 0, 0, 0]))).cause, {
     kind: 'hot-partition',
-    recordShare: 300 / 360,
+    recordShare: 400 / 700,
   })
+})
+
+/** Returns the trends on a group's page, which samples every 5 s. Offsets are functions of seconds. */
+function pageTrends(end: (s: number) => number, commit: (s: number) => number, seconds: number) {
+  const history = new LagHistory()
+  return Array.from({ length: seconds / 5 + 1 }, (_, i) => {
+    const s = i * 5.01
+    const [highWatermark, committed] = [Math.floor(end(s)), Math.floor(commit(s))]
+    const place = { topic: 'even', partition: 0, owner: 'a', metadata: null, leader: 1 }
+    const partitions = [{ ...place, highWatermark, committed, lag: highWatermark - committed }]
+    history.add({ members: [], partitions }, s * 1000)
+    return trendOf(lagRows(partitions), history.offsets)
+  })
+}
+
+t.test('a burst that drains is a falling lag', async (t) => {
+  for (const perSecond of [0, 2]) {
+    const end = (s: number) => perSecond * s + (s < 62 ? 0 : 600)
+    const trends = pageTrends(end, (s) => perSecond * s + 10 * Math.max(0, s - 62), 115)
+    t.strictSame([...new Set(trends.slice(16).map(({ kind }) => kind))], ['shrinking'])
+    assertMatch(t, trends.at(-1)!.change, { from: 168, to: 68, periodMs: 10_020 })
+    t.ok(
+      trends.every(({ kind }) => kind !== 'no-commits'),
+      'an idle time is no stall',
+    )
+  }
+})
+
+t.test('an estimate needs a recent commit', async (t) => {
+  const frozen = pageTrends(
+    () => 600,
+    (s) => 10 * Math.min(s, 25),
+    90,
+  )
+  t.equal(frozen[5]!.kind, 'shrinking')
+  for (const trend of frozen.slice(7))
+    assertMatch(t, trend, { kind: 'no-commits', remainingMs: null })
+  t.equal(frozen[9]!.quietMs, 20_040)
+  const rare = pageTrends(
+    () => 6000,
+    (s) => 10 * (s - (s % 30)),
+    180,
+  )
+  t.strictSame([...new Set(rare.slice(12).map(({ kind }) => kind))], ['shrinking'])
+})
+
+t.test('the commit interval of a consumer that keeps up is no trend', async (t) => {
+  for (const interval of [1, 3, 5, 7]) {
+    const trends = pageTrends(
+      (s) => 100 * s,
+      (s) => 100 * (s - (s % interval)),
+      900,
+    )
+    t.strictSame(
+      [...new Set(trends.slice(18).map(({ kind }) => kind))],
+      ['steady'],
+      `${interval} s`,
+    )
+  }
+})
+
+t.test('a marker before the last stable offset does not hide an open transaction', async (t) => {
+  const records = [
+    { value: 'a', transaction: 'committed' as const, timestamp: START_MS },
+    { value: 'b', transaction: 'open' as const, timestamp: START_MS },
+  ]
+  const { brokers } = (await startKafka(t, { seed: { topics: { held: { records } } } })).kafka
+  const kindAt = async (position: number) => {
+    const bounds = { logStartOffset: 0, lastStableOffset: 2, highWatermark: 3 }
+    const rows = [
+      { topic: 'held', partition: 0, owner: 'a', position, lag: 3 - position, ...bounds },
+    ]
+    const input = { rows, members: [{ memberId: 'a', clientId: 'a' }], state: 'Stable' }
+    return (await analyzeLag(brokers, { ...input, samples: undefined, wallMs: Date.now() }))!.cause
+      .kind
+  }
+  t.strictSame(
+    [await kindAt(0), await kindAt(1), await kindAt(2)],
+    ['spread', 'open-transaction', 'open-transaction'],
+  )
+})
+
+t.test('an offset outside the log is reported', async (t) => {
+  const seed = { topics: { jobs: { records: recordsOf(0, 100, String) } } }
+  const { broker, kafka } = await startKafka(t, { seed, controlPort: 0 })
+  const commits = { beyond: 101, deleted: 10, first: 90, last: 100 }
+  for (const [groupId, jobs] of Object.entries(commits))
+    await kafka.commitOffsets(groupId, { jobs })
+  await new Admin(() => kafka.brokers).deleteRecords('jobs', 0, 90)
+  const { run } = commandLine(t)
+  const describe = (id: string) =>
+    run(['groups', 'describe', id, '--lag', '-b', broker.bootstrapServers])
+  const outsideLog = { logStartOffset: 90, highWatermark: 100 }
+  assertMatch(t, await describe('beyond'), { lag: null, offsets: [{ lag: null, outsideLog }] })
+  assertMatch(t, await describe('deleted'), { lag: 10, offsets: [{ lag: 10, outsideLog }] })
+  for (const id of ['first', 'last']) t.equal((await describe(id)).offsets[0].outsideLog, undefined)
+  const { notes } = await diagnoseLater(broker)
+  assertMatch(
+    t,
+    notes.filter(({ rule }) => rule === 'commit-outside-log'),
+    [
+      {
+        findings: [{ text: /offset 101 of jobs-0: beyond the end offset 100/ }],
+        remedy: /groups reset beyond --topic jobs/,
+      },
+      { findings: [{ text: /offset 10 of jobs-0: 80 unread offsets deleted/ }] },
+    ],
+  )
+})
+
+t.test('a group with members is watched only on request', async (t) => {
+  const member = {
+    memberId: 'a',
+    instanceId: null,
+    clientId: 'a',
+    clientHost: '',
+    subscription: [],
+    assignment: [],
+  }
+  const group = { ...(await kafka.group('idle')), members: [member] }
+  const watch = {
+    group,
+    report: await kafka.offsets('idle'),
+    hasStartOffsets: true,
+    wallMs: Date.now,
+  }
+  assertMatch(t, await watchLag(kafka.brokers, watch), { trend: { watchedMs: 0 } })
 })
 
 t.test('an aborted record is not the oldest', async (t) => {
@@ -287,6 +418,7 @@ function consumeLast(lags: readonly number[], perSecond: number, owners = 'aaaa'
       ...row,
       highWatermark: row.highWatermark - seconds,
       position: row.position - (row.partition === 3 ? perSecond * seconds : 0),
+      lag: row.lag - seconds + (row.partition === 3 ? perSecond * seconds : 0),
     }))
     samples.add(earlier, (12 - seconds) * 1000)
   }

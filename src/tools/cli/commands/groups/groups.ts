@@ -7,6 +7,7 @@ import {
 import { counted, listed } from '../../../../util/format.ts'
 import { parsePartitions } from '../../../../util/input-values.ts'
 import { mapInBatches } from '../../../../util/map-in-batches.ts'
+import { outsideLogText } from '../../../admin/inspect/outside-log.ts'
 import type { CommittedOffset, CommittedOffsets, Group } from '../../../admin/models.ts'
 import {
   boundsOf,
@@ -44,7 +45,7 @@ const DESCRIBE_OPTIONS = {
   ...LAG_OPTION,
   watch: {
     value: 'DURATION',
-    help: 'Measure the rates of a lagging group for this time, such as 60s; implies --lag (default: up to 12s if it has members and unread records older than 6s)',
+    help: 'Measure the trend of the lag for this time, such as 15s; implies --lag',
   },
 }
 
@@ -170,13 +171,26 @@ async function fetchOffsets(
 ): Promise<Of<typeof CommittedOffsets>> {
   const report = await (await call.kafka()).offsets(groupId, topic, description)
   const unknown = report.uncommitted.filter(({ lag }) => lag).map(partitionName)
-  if (unknown.length === 0) return report
+  if (unknown.length === 0) return withoutInvalidLags(report)
   const api = await call.findTestApi()
-  if (api !== undefined) return api.get(path`/groups/${groupId}/offsets`, { topic })
+  if (api !== undefined)
+    return withoutInvalidLags(await api.get(path`/groups/${groupId}/offsets`, { topic }))
   call.notify(
     `warning: the lag of group ${groupId} is an upper bound: it has no committed offset in ${listed(unknown, MAX_LISTED)}, and may have started at the end`,
   )
-  return report
+  return withoutInvalidLags(report)
+}
+
+/** After a commit beyond the end of the log, the lag depends on the consumer's `auto.offset.reset`. */
+function withoutInvalidLags(report: Of<typeof CommittedOffsets>): Of<typeof CommittedOffsets> {
+  const beyond = report.offsets.filter(
+    ({ offset, outsideLog }) => outsideLog && offset > outsideLog.highWatermark,
+  )
+  if (beyond.length === 0) return report
+  const offsets = report.offsets.map((each) =>
+    beyond.includes(each) ? { ...each, lag: null } : each,
+  )
+  return { ...report, offsets, lag: null }
 }
 
 /** A group is shown even if its offsets are unavailable, for example without access to its topics. */
@@ -348,9 +362,10 @@ function partitionLags(json: Of<typeof CommittedOffsets>): PartitionLag[] {
 
 function offsetsOutput(json: Of<typeof CommittedOffsets>) {
   const places = partitionLags(json)
-  const notes = places.map(({ offset, lag }) =>
-    offset !== undefined && lag === null ? 'unavailable' : '',
-  )
+  const notes = places.map(({ offset, lag, outsideLog }) => {
+    if (offset === undefined) return ''
+    return (outsideLog && outsideLogText(offset, outsideLog)) ?? (lag === null ? 'unavailable' : '')
+  })
   const lines = tableWithNotes(
     ['TOPIC', 'PARTITION', 'OFFSET', 'LAG'],
     places.map(offsetRow),
@@ -366,7 +381,7 @@ function offsetsOutput(json: Of<typeof CommittedOffsets>) {
 
 /** A partition of a group, with or without a committed offset. */
 type PartitionLag = Of<typeof CommittedOffsets>['uncommitted'][number] &
-  Partial<Pick<Of<typeof CommittedOffset>, 'offset'>>
+  Partial<Pick<Of<typeof CommittedOffsets>['offsets'][number], 'offset' | 'outsideLog'>>
 
 const offsetRow = ({ topic, partition, offset, lag }: PartitionLag) => [
   topic,

@@ -1,4 +1,3 @@
-import { formatDuration } from '../../../../util/format.ts'
 import type { LagAnalysis } from '../../../admin/inspect/lag-analysis.ts'
 import { lagAnswers } from '../../../admin/inspect/lag-text.ts'
 import { watchLag } from '../../../admin/inspect/lag-watch.ts'
@@ -21,17 +20,12 @@ export async function explainLag(
   // Without the control API, the start of a consumer that has not committed is unknown.
   const hasStartOffsets =
     report.uncommitted.every(({ lag }) => !lag) || (await call.findTestApi()) !== undefined
-  const onWatch = (maxMs: number): void => {
-    if (call.isTerminal)
-      call.notify(`measuring the rates for up to ${formatDuration(maxMs)}; --watch 0 skips this`)
-  }
   const analysis = await watchLag(brokers, {
     group,
     report,
     hasStartOffsets,
     wallMs: call.recordTimeMs,
     watchMs,
-    onWatch,
   }).catch((error: Error) => {
     call.notify(`the lag of group ${group.groupId} was not analyzed: ${error.message}`)
     return undefined
@@ -55,6 +49,7 @@ function watchAdvice({ oldest, trend, cause }: LagAnalysis): string {
   const isMeasured = trend.kind !== 'unknown' && trend.kind !== 'no-commits'
   if (isMeasured || cause.kind === 'no-members' || cause.kind === 'open-transaction') return ''
   const ageMs = Math.min(oldest?.ageMs ?? 0, MAX_ADVISED_MS / 2)
+  if (trend.watchedMs === 0) return ' To measure it, add --watch 15s.'
   const minutes = Math.ceil(Math.max(1, 2 * ageMs, 2 * trend.watchedMs) / 60_000)
   return ` To measure it, add --watch ${minutes}m.`
 }

@@ -1,3 +1,4 @@
+import { outsideLogText } from '../../../admin/inspect/outside-log.ts'
 import type {
   GroupDetail,
   ReadPartition,
@@ -76,11 +77,14 @@ function noteOn({
   leader,
   committed,
   isLagUnreported,
+  logStartOffset = 0,
   lastStableOffset,
-  highWatermark,
+  highWatermark = Infinity,
 }: ReadPartition) {
   if (leader < 0) return <Tag tone="bad">no leader</Tag>
-  if (lastStableOffset !== undefined && lastStableOffset < highWatermark!) {
+  const outside = outsideLogText(committed ?? -1, { logStartOffset, highWatermark })
+  if (outside !== undefined) return outside
+  if (lastStableOffset !== undefined && lastStableOffset < highWatermark) {
     return (
       <a
         href={linkTo(['transactions'])}

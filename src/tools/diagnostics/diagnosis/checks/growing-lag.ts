@@ -21,7 +21,7 @@ export async function* growingLags(evidence: Evidence): AsyncIterable<SubjectFin
     const analysis = ++count <= MAX_ANALYZED ? await analyzeGroup(group, evidence) : undefined
     const answers = analysis && lagAnswers(analysis)
     const growth = `The lag has grown from ${start.lag} to ${points.at(-1)!.lag} in ${formatDuration(nowMs - start.atMs)}. It is largest in \`${partitionName(largest)}\`.`
-    const hasRates = analysis !== undefined && analysis.trend.consumedPerSecond !== null
+    const hasRates = analysis?.trend.kind === 'growing'
     const text = [growth, answers?.age, hasRates && answers?.trend].filter(Boolean).join(' ')
     const members = largest.owner === null ? [] : [largest.owner]
     const found = finding('growing-lag', text, { see: ['topics', largest.topic], members })

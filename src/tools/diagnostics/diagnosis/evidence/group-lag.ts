@@ -3,8 +3,11 @@
 import type { ReadPartition } from './group-detail.ts'
 
 /** Returns the number of offsets that a group has yet to commit in a partition, or null if it is unknown. */
-export const partitionLag = ({ lag, uncommittedLag }: ReadPartition): number | null =>
-  lag ?? uncommittedLag ?? null
+export const partitionLag = (place: ReadPartition): number | null =>
+  isBeyondEnd(place) ? null : (place.lag ?? place.uncommittedLag ?? null)
+
+const isBeyondEnd = ({ committed, highWatermark = Infinity }: ReadPartition): boolean =>
+  committed !== null && committed > highWatermark
 
 /** Returns the sum of the known lags, as `GroupView.lag` does. */
 export const knownLag = (partitions: readonly ReadPartition[]): number =>
@@ -13,6 +16,7 @@ export const knownLag = (partitions: readonly ReadPartition[]): number =>
 /** Returns the reason why a partition's lag is unknown, if it is. */
 export function unknownLagReason(partition: ReadPartition): string | undefined {
   if (partition.leader < 0) return 'a partition has no leader'
+  if (isBeyondEnd(partition)) return 'a committed offset is beyond the end of the log'
   if (partition.isLagUnreported) return 'the coordinator does not report it'
   return partition.isStartUnknown ? 'a partition has no committed offset' : undefined
 }

@@ -10,6 +10,7 @@ export const GROWTH_MS = 3 * PERIOD_MS
 const MIN_GROWTH = 10
 /** The number of samples by partition, which cover about 90 s. */
 const OFFSET_SAMPLES = 20
+const MIN_TREND_MS = 10_000
 
 export interface LagPoint {
   readonly atMs: number
@@ -29,7 +30,7 @@ export class LagHistory {
   growingSince: LagPoint | undefined
   /** The time of the latest sample, also if its lag was unknown. */
   sampledMs = Number.NEGATIVE_INFINITY
-  readonly offsets = new OffsetSamples(OFFSET_SAMPLES)
+  readonly offsets = new OffsetSamples(OFFSET_SAMPLES, MIN_TREND_MS)
   #samples: readonly Sample[] = []
   /** Earlier samples do not count for a growth. */
   #startMs = 0
