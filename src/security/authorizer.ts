@@ -68,7 +68,7 @@ export interface Permission {
 /**
  * The reason for a check.
  *
- * - `required`: the request fails without the permission. A denial is logged.
+ * - `required`: the request fails, or omits what it names, without the permission. A denial is logged.
  * - `covered`: the request needs it, but another permission has already allowed the request.
  * - `optional`: it filters a listing, adds a detail, or is a broader alternative.
  * - `optional-logged`: the same, where Apache Kafka logs a denial.

@@ -110,13 +110,7 @@ class OffsetQuery {
 
   #mayDescribe(topic: string): boolean {
     const { DESCRIBE } = AclOperation
-    return this.services.authorizer.isAllowed(
-      this.context,
-      DESCRIBE,
-      ResourceType.TOPIC,
-      topic,
-      'optional-logged',
-    )
+    return this.services.authorizer.isAllowed(this.context, DESCRIBE, ResourceType.TOPIC, topic)
   }
 }
 

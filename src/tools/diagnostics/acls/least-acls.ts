@@ -6,6 +6,9 @@ import { IMPLIED_BY } from '../../../security/acl/standard-authorizer.ts'
 import { AclOperation, type Permission, ResourceType } from '../../../security/authorizer.ts'
 import { type NamePrefix, type PrefixReason, variableNames } from './variable-names.ts'
 
+/** With `isPrefix`, it concerns all resources whose names start with the given one. */
+type NeededPermission = Permission & { readonly isPrefix?: boolean }
+
 /** The operations to allow on one name or prefix. */
 export interface LeastAcl<P extends Permission> {
   readonly type: ResourceType
@@ -19,7 +22,7 @@ export interface LeastAcl<P extends Permission> {
 }
 
 /** Returns the ACLs, sorted by resource type and name. None of their operations can be removed. */
-export function leastAcls<P extends Permission>(used: readonly P[]): readonly LeastAcl<P>[] {
+export function leastAcls<P extends NeededPermission>(used: readonly P[]): readonly LeastAcl<P>[] {
   const { IDEMPOTENT_WRITE, WRITE } = AclOperation
   const valid = used.filter(hasValidName)
   // WRITE on any topic allows an idempotent producer (KIP-679).
@@ -37,18 +40,21 @@ export function leastAcls<P extends Permission>(used: readonly P[]): readonly Le
 }
 
 /** A request with another name fails with or without an ACL, or no ACL can name it. */
-const hasValidName = ({ type, resourceName }: Permission): boolean =>
-  type === ResourceType.TOPIC ? isTopicName(resourceName) : resourceName !== ''
+const hasValidName = ({ type, resourceName, isPrefix }: NeededPermission): boolean =>
+  type === ResourceType.TOPIC
+    ? isTopicName(isPrefix ? `${resourceName}x` : resourceName)
+    : resourceName !== ''
 
 const namesOf = (permissions: readonly Permission[]): readonly string[] => [
   ...new Set(permissions.map(({ resourceName }) => resourceName)),
 ]
 
-function patternsOf<P extends Permission>(
+function patternsOf<P extends NeededPermission>(
   permissions: readonly P[],
   variables: ReadonlyMap<string, NamePrefix>,
 ): readonly LeastAcl<P>[] {
-  const patternOf = ({ resourceName }: Permission) => {
+  const patternOf = ({ resourceName, isPrefix: isGiven }: NeededPermission) => {
+    if (isGiven) return { name: resourceName, isPrefix: true, reason: undefined }
     const { prefix, reason } = variables.get(resourceName) ?? {}
     // As a literal, this name would allow all resources.
     const isPrefix = Boolean(prefix) || resourceName === WILDCARD_RESOURCE

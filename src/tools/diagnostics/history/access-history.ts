@@ -1,4 +1,8 @@
 import { ANONYMOUS } from '../../../network/handler.ts'
+import { ApiKey } from '../../../protocol/api-keys.ts'
+import type { ConsumerGroupHeartbeatRequest } from '../../../protocol/schema/consumer-group-heartbeat.ts'
+import type { JoinGroupRequest } from '../../../protocol/schema/join-group.ts'
+import type { MetadataRequest } from '../../../protocol/schema/metadata.ts'
 import {
   AclOperation,
   type Permission,
@@ -26,6 +30,13 @@ export interface UsedPermission extends Permission {
   readonly wasDenied: boolean
 }
 
+/** A client's requests whose needs the authorizer's decisions do not show. */
+export interface ClientUsage extends Pick<UsedPermission, 'principal' | 'clientId'> {
+  /** The regular expressions of its subscriptions in the consumer protocol. */
+  readonly patterns: Set<string>
+  readonly actions: Set<'list-topics' | 'create-topics' | 'join-classic-group'>
+}
+
 /** The operations on one resource, as bit fields by operation code. */
 interface Operations {
   needed: number
@@ -46,7 +57,13 @@ export class AccessHistory {
   readonly #byClientId = new Map<string, Resources>()
   /** By principal. */
   readonly #ofRegistry = new Map<string, Resources>()
+  /** By principal, and without a login also by client id. */
+  readonly #usages = new Map<string, ClientUsage>()
   #size = 0
+
+  get usages(): readonly ClientUsage[] {
+    return [...this.#usages.values()]
+  }
 
   add(
     { principal, clientId, apiKey }: Subject,
@@ -72,6 +89,51 @@ export class AccessHistory {
     else operations.denied |= bit
   }
 
+  addRequest(subject: Subject, request: unknown): void {
+    switch (subject.apiKey) {
+      case ApiKey.Metadata:
+        if ((request as MetadataRequest).topics === null)
+          this.#usageOf(subject)?.actions.add('list-topics')
+        break
+      case ApiKey.CreateTopics:
+        this.#usageOf(subject)?.actions.add('create-topics')
+        break
+      case ApiKey.JoinGroup:
+        if ((request as JoinGroupRequest).protocolType === 'consumer')
+          this.#usageOf(subject)?.actions.add('join-classic-group')
+        break
+      case ApiKey.ConsumerGroupHeartbeat: {
+        const pattern = (request as ConsumerGroupHeartbeatRequest).subscribedTopicRegex
+        const patterns = pattern ? this.#usageOf(subject)?.patterns : undefined
+        if (patterns?.has(pattern!) === false && this.#reserve(pattern!)) patterns.add(pattern!)
+      }
+    }
+  }
+
+  #usageOf({ principal, clientId: id }: Subject): ClientUsage | undefined {
+    if (principal === THIS_NODE || id === COMMAND_CLIENT_ID || isBrokerClientId(id))
+      return undefined
+    const clientId = principal === ANONYMOUS ? (id ?? '') : undefined
+    const key = `${principal}\n${clientId}`
+    if (!this.#usages.has(key) && !this.#reserve(clientId ?? principal)) return undefined
+    return this.#usages.getOrInsert(key, {
+      principal,
+      clientId,
+      patterns: new Set(),
+      actions: new Set(),
+    })
+  }
+
+  /** Counts an entry with these names, unless it exceeds a limit. */
+  #reserve(...names: readonly string[]): boolean {
+    if (this.#size === MAX_RESOURCES || names.some(({ length }) => length > MAX_NAME_LENGTH)) {
+      this.isIncomplete = true
+      return false
+    }
+    this.#size++
+    return true
+  }
+
   *[Symbol.iterator](): Iterator<UsedPermission> {
     for (const [principal, resources] of this.#byPrincipal)
       yield* permissionsIn(resources, { principal, clientId: undefined, isForRegistry: false })
@@ -87,11 +149,7 @@ export class AccessHistory {
     type: ResourceType,
     name: string,
   ): Operations | undefined {
-    if (this.#size === MAX_RESOURCES || Math.max(key.length, name.length) > MAX_NAME_LENGTH) {
-      this.isIncomplete = true
-      return undefined
-    }
-    this.#size++
+    if (!this.#reserve(key, name)) return undefined
     const resources = clients.getOrInsert(key, [])
     const operations = { needed: 0, denied: 0 }
     resources[type] = (resources[type] ?? new Map()).set(name, operations)

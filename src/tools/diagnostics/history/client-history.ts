@@ -214,6 +214,7 @@ export class ClientHistory implements RequestObserver, DecisionObserver {
       return
     }
     connection.lookups.addRequest(apiKey, request, connection.lastMs)
+    this.access.addRequest(context, request)
     if (apiKey === ApiKey.JoinGroup) connection.addJoinRequest(request as JoinGroupRequest)
   }
 

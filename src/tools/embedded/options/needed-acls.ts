@@ -18,7 +18,7 @@ export interface NeededResource {
   readonly resourceType: AclBinding['resourceType']
   readonly resourceName: string
   readonly patternType: AclBinding['patternType']
-  /** For a prefix, one of the names that the run used. */
+  /** For a prefix, one of the names that the run used, or the pattern of a subscription. */
   readonly example: string | null
   /** The ids of the clients without a login that used it. */
   readonly clientIds: readonly string[]

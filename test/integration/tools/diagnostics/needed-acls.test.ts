@@ -3,11 +3,13 @@ import { parse } from 'yaml'
 import { t } from '#tap'
 import { silentLogger } from '../../../../src/env/logger.ts'
 import { type BrokerOptions, startBroker, startCluster } from '../../../../src/index.ts'
+import { ApiKey } from '../../../../src/protocol/api-keys.ts'
 import { runCommand } from '../../../../src/tools/cli/run.ts'
 import { assertMatch } from '../../../support/assert-match.ts'
 import { producerOf } from '../../../support/clients/kafkajs.ts'
 import { commandLine } from '../../../support/command-line.ts'
 import { diagnoseLater } from '../../../support/problems.ts'
+import { Client } from './scripted-client.ts'
 
 const seed = { topics: { orders: {}, other: {} }, groups: { unrelated: { offsets: { other: 0 } } } }
 const users = { app: 'secret' }
@@ -33,6 +35,7 @@ async function runService(config: KafkaConfig): Promise<void> {
 const neededBy = (user: string) => [
   { user, allow: 'create', topic: 'audit' },
   { user, allow: 'write', topic: 'orders' },
+  { user, allow: 'describe', topic: 'other' },
   { user, allow: 'describe', group: 'unrelated' },
 ]
 
@@ -93,7 +96,7 @@ t.test('the list includes isolated brokers, and the script omits the registry', 
   ])
   const args = ['needed', '--format', 'kafka-acls', '--control', broker.controlUrl!]
   const lines = await runCommand('acls', args, commandLine(t).environment)
-  t.equal(lines.filter((line) => line.startsWith('kafka-acls.sh')).length, 3)
+  t.equal(lines.filter((line) => line.startsWith('kafka-acls.sh')).length, 4)
 })
 
 async function denyConfigs(options: BrokerOptions) {
@@ -138,7 +141,7 @@ t.test(
 t.test("a selection by client id includes the registry's requests, which have none", async (t) => {
   await using broker = await startBroker({ seed, schemaRegistry: true })
   await runService(broker.clients.kafkajs('shop-1'))
-  t.equal(broker.acls.needed({ client: 'shop' }).notes.length, 1)
+  t.notMatch(broker.acls.needed({ client: 'shop' }).notes.join(), /schema registry/)
   await (await fetch(`${broker.schemaRegistry!.url}/subjects`)).text()
   const { acls, notes } = broker.acls.needed({ client: 'shop', as: 'a' })
   t.strictSame(acls, [{ user: 'a', allow: 'read', topic: '_schemas' }, ...neededBy('a')])
@@ -179,4 +182,36 @@ t.test('the remedy for a random name has a prefix, and never the name', async (t
     await remedyFor(`shop-${uuid}`),
     /add `- \{ user: app, allow: write, transactionalId: \{ prefix: "?shop-"? \}/,
   )
+})
+
+t.test('a subscription to a pattern is covered, or has a note', async (t) => {
+  await using broker = await startBroker({ seed: { topics: { 'data.unit1': {}, a: {} } } })
+  const subscribe = async (clientId: string, subscribedTopicRegex: string) => {
+    const client = new Client(broker, clientId)
+    const join = { memberId: 'm', memberEpoch: 0, rebalanceTimeoutMs: 1000, topicPartitions: [] }
+    await client.send(ApiKey.ConsumerGroupHeartbeat, 1, { ...join, subscribedTopicRegex })
+    await client.send(ApiKey.Metadata, 9, { topics: [{ name: 'data.unit1' }] })
+    await client.disconnect()
+    return broker.acls.needed({ client: clientId })
+  }
+  const covered = await subscribe('units', '(^data\\..*)')
+  assertMatch(t, covered.resources, [
+    { operations: ['READ'], resourceName: 'data.', patternType: 'PREFIXED' },
+    { resourceType: 'GROUP' },
+  ])
+  t.equal(covered.notes.length, 1)
+  t.match(
+    (await subscribe('any', '.*unit1')).notes[1],
+    /subscription ".\*unit1" has no fixed start/,
+  )
+  const classic = await new Client(broker, 'classic').join()
+  t.equal(broker.acls.needed({ client: 'classic' }).notes.length, 1, 'a list of names has no note')
+  await classic.send(ApiKey.Metadata, 9, { topics: null })
+  t.match(
+    broker.acls.needed({ client: 'classic' }).notes[1],
+    /^classic listed all topics .* pattern/,
+  )
+  await classic.send(ApiKey.CreateTopics, 5, { topics: [] })
+  t.match(broker.acls.needed({ client: 'classic' }).notes[2], /add describeConfigs/)
+  await classic.disconnect()
 })

@@ -9,6 +9,7 @@ import {
   kafkaAclsOptions,
 } from '../../../../src/tools/diagnostics/acls/acl-text.ts'
 import { leastAcls } from '../../../../src/tools/diagnostics/acls/least-acls.ts'
+import { namesCovering } from '../../../../src/tools/diagnostics/acls/pattern-names.ts'
 import {
   AccessHistory,
   MAX_RESOURCES,
@@ -153,4 +154,27 @@ t.test('the requests of a broker in another process are omitted', async (t) => {
   }
   history.add(subject, AclOperation.CLUSTER_ACTION, ResourceType.CLUSTER, 'kafka-cluster', true)
   t.strictSame([...history], [])
+})
+
+t.test('a pattern is covered by the fixed start of each alternative', async (t) => {
+  const cases: Record<string, string | undefined> = {
+    '^data\\..*': 'data.*',
+    'data[.]\\d+': 'data.*',
+    'data.*': 'data*',
+    'orders?-eu': 'order*',
+    'ab{0,2}': 'a*',
+    'ab+': 'ab*',
+    '^orders$': 'orders',
+    '(^a.*)|(^b-[|(]x)': 'a* b-*',
+    '^(?:a|b.*)$': 'a b*',
+    'app-(a|b)': 'app-*',
+    '(a|b)-(c|d)': undefined,
+    '(a)?': undefined,
+    'a.*|.*b': undefined,
+    '(?i)orders.*': undefined,
+  }
+  for (const [pattern, expected] of Object.entries(cases)) {
+    const names = namesCovering(pattern)?.map(({ name, isPrefix }) => name + (isPrefix ? '*' : ''))
+    t.equal(names?.join(' '), expected, pattern)
+  }
 })

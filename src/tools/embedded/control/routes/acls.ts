@@ -9,7 +9,9 @@ const NeededResource = object({
   resourceType: text(),
   resourceName: text(),
   patternType: oneOf(['LITERAL', 'PREFIXED']),
-  example: nullable(text('For a prefix, one of the names that the run used.')),
+  example: nullable(
+    text('For a prefix, one of the names that the run used, or the pattern of a subscription.'),
+  ),
   clientIds: list(text(), 'The clients without a login that used it.'),
   isForRegistry: flag("Whether only samsa's schema registry requires it."),
 })
