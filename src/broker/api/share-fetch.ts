@@ -175,14 +175,11 @@ class ShareFetchCall {
     const partitions: TopicIdPartition[] = []
     const refused: SharedRecords[] = []
     for (const id of rotated(session.partitions, request.shareSessionEpoch)) {
-      try {
-        partitions.push(this.#requireFetchable(id))
-      } catch (error) {
-        if (!(error instanceof KafkaError)) throw error
-        const topic = services.metadata.topicsById.get(id.topicId)?.name ?? id.topicId
-        addRejection(context, error, { topic, partition: id.partition })
+      const checked = this.#check(id)
+      if (typeof checked === 'object') partitions.push(checked)
+      else {
         const empty = { records: NO_RECORDS, acquiredRecords: [] }
-        refused.push({ id: { ...id, topic: '' }, errorCode: error.code, ...empty })
+        refused.push({ id: { ...id, topic: '' }, errorCode: checked, ...empty })
       }
     }
     context.fetchControl?.checked()
@@ -206,11 +203,18 @@ class ShareFetchCall {
     return { ...fetched, partitions: [...fetched.partitions, ...refused] }
   }
 
-  #requireFetchable(id: SessionPartitionId): TopicIdPartition {
+  /** Returns the partition with its topic's name, or the error code if it cannot be fetched. */
+  #check(id: SessionPartitionId): TopicIdPartition | ErrorCode {
     const topic = this.services.metadata.topicsById.get(id.topicId)?.name
     const injected = this.context.refusePartition?.(topic, id.partition)
-    if (injected !== undefined) throw new KafkaError(injected as ErrorCode)
-    return requireReadable(this.services, this.context, id)
+    if (injected !== undefined) return injected as ErrorCode
+    try {
+      return requireReadable(this.services, this.context, id)
+    } catch (error) {
+      if (!(error instanceof KafkaError)) throw error
+      addRejection(this.context, error, { topic: topic ?? id.topicId, partition: id.partition })
+      return error.code
+    }
   }
 
   #buildResponse(

@@ -255,6 +255,14 @@ for (const [api, send] of Object.entries(REPETITIONS)) {
   })
 }
 
+t.test('an injected error has no reason', async (t) => {
+  const { broker, shareFetch } = await setUp(t)
+  broker.faults.error('ShareFetch', 'FENCED_LEADER_EPOCH', { topic: 'jobs' })
+  await shareFetch({ shareSessionEpoch: 0 }, [])
+  const { errors, reasons } = broker.journal.entries().at(-1)!
+  t.strictSame([errors, reasons], [['FENCED_LEADER_EPOCH'], undefined])
+})
+
 t.test('a batch size of 0 acquires each record once', async (t) => {
   const { shareFetch } = await setUp(t)
   const { responses } = await shareFetch(

@@ -18,8 +18,14 @@ const NEVER_REJECTED: readonly ApiName[] = [
   'ListGroups',
   'ListPartitionReassignments',
 ]
-/** A join of version 0 waits for the session timeout, and a description for a missing partition to appear. */
-const SLOW = /^JoinGroup v0 .memberId $|^DescribeShareGroupOffsets .*partitions\[\] 77$/
+const OMITTED = [
+  // It waits for the session timeout.
+  /^JoinGroup v0 .memberId $/,
+  // It waits for the partition to appear.
+  /^DescribeShareGroupOffsets .*partitions\[\] 77$/,
+  // It succeeds, and the later requests need the topic.
+  /^DeleteTopics .* __consumer_offsets$/,
+]
 const ACL = { resourceTypeFilter: 2, resourcePatternType: 3, operation: 3, permissionType: 3 }
 const NO_BYTES = Buffer.alloc(0)
 const TIMEOUT_MS = 5000
@@ -199,7 +205,7 @@ async function* sendMutations(api: ApiName, version: number, setup: Setup, commo
   const generator = new RequestGenerator(apis.get(ApiKey[api])!.request, version)
   for (const mutation of generator.mutations()) {
     const label = `v${version} ${mutation.path} ${mutation.label}`
-    if (SLOW.test(`${api} ${label}`)) continue
+    if (OMITTED.some((each) => each.test(`${api} ${label}`))) continue
     const body = generator.build({ ...common, ...(await setup(client, common)) }, mutation)
     // A write with acks=0 has no response.
     if ('acks' in body && body.acks === 0) continue
@@ -231,3 +237,10 @@ for (const { apiKey, minVersion, maxVersion } of [...apiKeys, ...telemetry]) {
     t.equal(rejected === 0, NEVER_REJECTED.includes(api), `${rejected} requests were rejected`)
   })
 }
+
+t.test('the requests have reached the coordinators', async (t) => {
+  t.strictSame(
+    broker.journal.entries({ error: 'NOT_COORDINATOR' }).map(({ api }) => api),
+    [],
+  )
+})
