@@ -31,6 +31,10 @@ export const NO_NODE = -1
 const MAX_SEARCHED_MEMBERS = 32
 /** An integer of so few digits is an exact double, and so its quotient by a power of ten is rounded correctly. */
 const MAX_SHORT_DIGITS = 15
+/** A number of this length without an exponent is in the range of a float. */
+const MAX_ESTIMATED_DIGITS = 30
+/** Exceeds the sum of an estimate's relative rounding errors, which is at most three times 2^-53 per digit. */
+const ESTIMATE_ERROR = 1e-13
 
 export type JsonKind = 'null' | 'boolean' | 'number' | 'string' | 'array' | 'object'
 
@@ -44,6 +48,8 @@ export class JsonIndex {
   valueCount = 0
   /** The length of the longest number or keyword. */
   longestToken = 0
+  /** The largest number of nested containers. */
+  depth = 0
   #nodes = new Int32Array(NODE_SIZE)
   #members: Map<number, Map<string, number>> | undefined
   #outlines: Map<number, Json> | undefined
@@ -58,11 +64,13 @@ export class JsonIndex {
   load(bytes: Buffer, start: number, end: number): this {
     this.bytes = bytes
     this.longestToken = 0
+    this.depth = 0
     this.#members = undefined
     this.#outlines = undefined
     let node = ROOT
     let parent = NO_NODE
     let keyCount = 0
+    let depth = 0
     for (let at = start; at < end;) {
       const byte = bytes[at]!
       if (byte <= SPACE || byte === COMMA || byte === COLON) {
@@ -73,9 +81,13 @@ export class JsonIndex {
         parent = this.#nodes[closed + NEXT]!
         this.#nodes[closed + NEXT] = node
         this.#nodes[closed + END] = ++at
+        this.depth = Math.max(this.depth, depth--)
       } else {
         at = this.#add(node, parent, at, end)
-        if (byte === OPEN_OBJECT || byte === OPEN_ARRAY) parent = node
+        if (byte === OPEN_OBJECT || byte === OPEN_ARRAY) {
+          parent = node
+          depth++
+        }
         node += NODE_SIZE
       }
     }
@@ -162,11 +174,31 @@ export class JsonIndex {
 
   /** Returns the nearest double of a number with few digits and no exponent, and NaN for any other value. */
   shortNumberOf(node: number): number {
+    return this.#estimate(node, MAX_SHORT_DIGITS)
+  }
+
+  /** Returns the nearest double of a number, and NaN for any other value. */
+  doubleOf(node: number): number {
+    const short = this.shortNumberOf(node)
+    if (!Number.isNaN(short) || this.kindOf(node) !== 'number') return short
+    return Number(this.#textOf(node))
+  }
+
+  /** Returns {@link doubleOf} rounded to a 32-bit float. An estimate suffices unless it is near the middle of two floats. */
+  floatOf(node: number): number {
+    const estimate = this.#estimate(node, MAX_ESTIMATED_DIGITS)
+    const float = Math.fround(estimate * (1 - ESTIMATE_ERROR))
+    const isCertain = float === Math.fround(estimate * (1 + ESTIMATE_ERROR))
+    return isCertain ? float : Math.fround(this.doubleOf(node))
+  }
+
+  /** Returns NaN for a longer number, one with an exponent, and any other value. */
+  #estimate(node: number, maxDigits: number): number {
     const { bytes } = this
     const end = this.endOf(node)
     const isNegative = bytes[this.startOf(node)] === MINUS
     const start = this.startOf(node) + (isNegative ? 1 : 0)
-    if (end - start > MAX_SHORT_DIGITS) return Number.NaN
+    if (end - start > maxDigits) return Number.NaN
     let digits = 0
     let scale = 1
     let isFraction = false

@@ -1,7 +1,7 @@
 import { listed } from '../../../util/format.ts'
 import { type Json, JsonNumber } from '../../../util/json.ts'
 import { JsonIndex, NO_NODE, ROOT } from '../../../util/json-index.ts'
-import { exactInteger, nearestFloat } from '../decoding/numbers.ts'
+import { exactInteger, nearestFloatAt } from '../decoding/numbers.ts'
 import type { Warn } from '../format.ts'
 import { BinaryWriter } from './binary-writer.ts'
 import { byteStringWarning, type DecimalSchema } from './decimals.ts'
@@ -22,8 +22,6 @@ const STEPS_PER_VALUE = 20
 const MAX_DEPTH = 500
 const MAX_SHOWN = 100
 const MAX_SYMBOLS = 50
-/** A float holds all integers up to this one. */
-const MAX_FLOAT_INTEGER = 2 ** 24
 
 /**
  * Encodes a value in the form that decoding writes. Logical types also accept their readable
@@ -364,13 +362,9 @@ export class Encoder {
   }
 
   #double(node: number, type: 'float' | 'double'): boolean {
-    const short = this.#json.shortNumberOf(node)
-    const maxSize = type === 'float' ? MAX_FLOAT_INTEGER : Number.MAX_SAFE_INTEGER
-    if (Math.abs(short) <= maxSize) return this.#output.float(short, type)
-    const value = this.#json.outlineOf(node)
-    const isWord = value === 'NaN' || value === 'Infinity' || value === '-Infinity'
-    const word = isWord ? Number(value) : undefined
-    const number = value instanceof JsonNumber ? nearestFloat(value, type) : word
+    const json = this.#json
+    const isNumber = json.kindOf(node) === 'number'
+    const number = isNumber ? nearestFloatAt(json, node, type) : nonFiniteOf(json.outlineOf(node))
     return number !== undefined && this.#output.float(number, type)
   }
 }
@@ -388,3 +382,6 @@ function integerOf(value: Json): bigint | undefined {
   if (typeof value !== 'string' || !/^-?\d{16,19}$/.test(value)) return undefined
   return Number.isSafeInteger(Number(value)) ? undefined : BigInt(value)
 }
+
+const nonFiniteOf = (value: Json): number | undefined =>
+  value === 'NaN' || value === 'Infinity' || value === '-Infinity' ? Number(value) : undefined

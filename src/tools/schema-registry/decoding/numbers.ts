@@ -1,4 +1,5 @@
 import type { JsonNumber } from '../../../util/json.ts'
+import type { JsonIndex } from '../../../util/json-index.ts'
 import { decimal } from '../json/decimal.ts'
 
 /** A number with a larger exponent exceeds every fixed-size integer type. */
@@ -6,6 +7,8 @@ const MAX_INTEGER_EXPONENT = 20
 /** In this range, multiplying a float by the powers of ten that yield its nine digits is exact. */
 const MIN_SCALED_FLOAT = 1e-3
 const MAX_SCALED_FLOAT = 1e6
+/** A float holds all integers below this one. */
+const FLOAT_INTEGER_LIMIT = 2 ** 24
 
 /** Returns undefined if the number has a fraction, or is far beyond 64 bits. */
 export function exactInteger({ text }: JsonNumber): bigint | undefined {
@@ -25,6 +28,18 @@ export function nearestFloat({ text }: JsonNumber, type: 'float' | 'double'): nu
   if (Number.isSafeInteger(rounded) && rounded === double) return double
   const isChanged = /^-?\d+$/.test(text) && BigInt(rounded) !== BigInt(text) && !fits(text, type)
   return isChanged ? undefined : double
+}
+
+/** Returns {@link nearestFloat} of a number's node. Most numbers need no text for that. */
+export function nearestFloatAt(
+  json: JsonIndex,
+  node: number,
+  type: 'float' | 'double',
+): number | undefined {
+  const rounded = type === 'float' ? json.floatOf(node) : json.doubleOf(node)
+  const limit = type === 'float' ? FLOAT_INTEGER_LIMIT : Number.MAX_SAFE_INTEGER
+  const isInRange = rounded === 0 ? json.shortNumberOf(node) === 0 : Math.abs(rounded) < limit
+  return isInRange ? rounded : nearestFloat(json.outlineOf(node) as JsonNumber, type)
 }
 
 /** Returns whether the nearest value of a type prints as the same number. */

@@ -1,4 +1,4 @@
-import { requireHeapForJson } from '../../../env/process/json-memory.ts'
+import { requireHeapForJson, SHORT_LENGTH } from '../../../env/process/json-memory.ts'
 import type { Job } from '../../../env/threads/executor.ts'
 import { GrowingBuffer } from '../../../util/growing-buffer.ts'
 import { type Json, JsonError, parseJson } from '../../../util/json.ts'
@@ -6,6 +6,7 @@ import { JsonIndex } from '../../../util/json-index.ts'
 import { JsonScanner } from '../../../util/json-scanner.ts'
 import type { AvroForm, SchemaSource, Warn } from '../format.ts'
 import type { SchemaType } from '../model.ts'
+import { TextCache } from '../text-cache.ts'
 import { messagePath } from './framing.ts'
 
 /** Values to encode with one schema. */
@@ -41,8 +42,23 @@ interface ValueEncoder {
 }
 
 const LINE_FEED = 0x0a
-/** The limit on numbers is Jackson's, which Confluent's Java clients use. */
-const JSON_OPTIONS = { rejectDuplicateKeys: true, maxNumberLength: 1000 }
+/** The limits are Jackson's, which Confluent's Java clients use. */
+const JSON_OPTIONS = { rejectDuplicateKeys: true, maxNumberLength: 1000, maxDepth: 1000 }
+
+/** Maximum total size of the retained schemas, in characters. */
+const MAX_SOURCES_LENGTH = 2 ** 20
+/** The size that is added for each schema, because a short one can import large ones. */
+const SOURCE_OVERHEAD = 2 ** 16
+
+const recentSources = new TextCache<SchemaSource>(MAX_SOURCES_LENGTH)
+
+/** Returns an equal source of an earlier job. The formats cache a parsed schema by its source, of which a worker gets a new copy with each job. */
+function recentSource(type: SchemaType, source: SchemaSource): SchemaSource {
+  const key = JSON.stringify([type, source])
+  const recent = recentSources.get(key)
+  if (recent === undefined) recentSources.set(key, source, SOURCE_OVERHEAD)
+  return recent ?? source
+}
 
 function parse(text: string): Json {
   requireHeapForJson(text)
@@ -59,6 +75,9 @@ function treeEncoder(encode: (value: Json, text: string) => Uint8Array): ValueEn
   }
 }
 
+const exceedsLimits = ({ longestToken, depth }: JsonIndex): boolean =>
+  longestToken > JSON_OPTIONS.maxNumberLength || depth > JSON_OPTIONS.maxDepth
+
 /** Parses only a text that the scanner declines, to report its error or to normalize it. */
 function indexEncoder(encode: (value: JsonIndex, output: GrowingBuffer) => void): ValueEncoder {
   const scanner = new JsonScanner()
@@ -71,14 +90,14 @@ function indexEncoder(encode: (value: JsonIndex, output: GrowingBuffer) => void)
     // UTF-8 cannot represent an unpaired surrogate.
     const isScanned = text.isWellFormed() && scanner.scan(bytes)
     if (isScanned) index.load(bytes, 0, bytes.length)
-    if (!isScanned || index.longestToken > JSON_OPTIONS.maxNumberLength)
-      index.loadValue(parse(text))
+    if (!isScanned || exceedsLimits(index)) index.loadValue(parse(text))
     encode(index, output)
   }
   const fromLine: ValueEncoder['fromLine'] = (bytes, start, end, output) => {
-    const mayExceedLimits = end - start > JSON_OPTIONS.maxNumberLength
-    if (mayExceedLimits) fromText(bytes.toString(undefined, start, end), output)
-    else encode(index.load(bytes, start, end), output)
+    if (end - start >= SHORT_LENGTH) requireHeapForJson(bytes.toString(undefined, start, end))
+    index.load(bytes, start, end)
+    if (exceedsLimits(index)) index.loadValue(parse(bytes.toString(undefined, start, end)))
+    encode(index, output)
   }
   return { fromText, fromLine }
 }
@@ -141,7 +160,8 @@ export const valueJob: Job<ValueWork, EncodedValues> = {
         warnings.push({ kind, index: ends.length, message })
     }
     try {
-      encodeAll(work.values, await ENCODERS[work.type](work, warn), output, ends)
+      const source = recentSource(work.type, work.source)
+      encodeAll(work.values, await ENCODERS[work.type]({ ...work, source }, warn), output, ends)
     } catch (error) {
       const prefix = error instanceof JsonError ? 'invalid JSON: ' : ''
       return { data: output.take(), ends, warnings, problem: prefix + (error as Error).message }

@@ -89,6 +89,50 @@ t.test('a float accepts the numbers that it can hold', async (t) => {
   }
 })
 
+t.test('a long number has the bytes or the error of its text', async (t) => {
+  const middles = fc.integer({ min: 0x3000_0000, max: 0x4c00_0000 }).map((bits) => {
+    const [low, high] = new Float32Array(Uint32Array.of(bits, bits + 1).buffer)
+    return (low! + high!) / 2
+  })
+  const nearMiddles = fc
+    .tuple(middles, fc.integer({ min: 12, max: 28 }))
+    .map(([middle, digits]) => middle.toFixed(digits))
+  const others = fc.stringMatching(/^-?(0|[1-9]\d{0,18})(\.\d{1,20})?(e-?\d\d?)?$/)
+  const limits = ['1e-999', '1e999', '0e5', `0.${'0'.repeat(50)}1`, '9007199254740993']
+  const texts = [
+    ...limits,
+    ...(await fc.sample(fc.oneof(nearMiddles, others), { seed: 1, numRuns: 1000 })),
+  ]
+  for (const type of ['float', 'double'] as const) {
+    for (const text of texts) {
+      const nearest = nearestFloat(new JsonNumber(text), type)
+      const expected =
+        nearest === undefined
+          ? `${text} does not match the type ${type} (at /)`
+          : Buffer.from(
+              (type === 'float' ? Float32Array : Float64Array).of(nearest).buffer,
+            ).toString('hex')
+      assert.equal(await encoded(type, [text]), expected, text)
+    }
+    t.pass(type)
+  }
+})
+
+t.test('jobs with equal sources parse the schema once', async (t) => {
+  const reads = [0, 0]
+  for (const i of reads.keys()) {
+    const source = {
+      references: [],
+      get schema() {
+        reads[i]!++
+        return '{"type":"fixed","name":"Once","size":1}'
+      },
+    }
+    t.equal((await valueJob.run({ type: 'AVRO', source, values: ['"a"'] })).data.toString(), 'a')
+  }
+  t.ok(reads[1]! < reads[0]!, `the sources were read ${reads.join(' and ')} times`)
+})
+
 t.test('an error has the path of its value', async (t) => {
   const numbers = { type: 'map', values: { type: 'array', items: ['null', 'int'] } }
   const schema = recordOf('Row', { name: 'm', type: numbers, default: { d: [1, 'x'] } })
