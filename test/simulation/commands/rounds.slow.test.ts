@@ -4,7 +4,8 @@
 import { t } from '#tap'
 import { ConfigResourceType } from '../../../src/metadata/config/resource.ts'
 import { CLOSE_CONNECTION } from '../../../src/network/handler.ts'
-import { ErrorCode } from '../../../src/protocol/errors.ts'
+import type { Exchange } from '../../../src/network/interceptor.ts'
+import { producerId, setProducerId, updateChecksum } from '../../../src/protocol/records/batch.ts'
 import type { ProduceResponse } from '../../../src/protocol/schema/produce.ts'
 import { CommandCluster } from './cluster.ts'
 import { COMMAND_MACHINE, type CommandProcess, samsa } from './command-process.ts'
@@ -60,6 +61,47 @@ function loseResponses(cluster: CommandCluster, answered: number, applied: numbe
       .then(() => cluster.sleep(50))
       .then(() => CLOSE_CONNECTION)
   })
+}
+
+/** Answers the first Produce requests, and holds the others back. @returns a function that delivers those once */
+function holdRequests(cluster: CommandCluster, answered: number): () => Promise<void> {
+  let count = 0
+  const held: (() => unknown)[] = []
+  cluster.hooks.add((api, exchange, proceed) => {
+    if (api !== 'Produce' || ++count <= answered) return undefined
+    const partitionData = batchesIn(exchange).map(({ index, records }) => {
+      return { index, records: Buffer.from(records!) }
+    })
+    const request = { ...(exchange.request as object), topicData: [{ name: 't', partitionData }] }
+    held.push(() => proceed(request))
+    return cluster.sleep(50).then(() => CLOSE_CONNECTION)
+  })
+  return async () => {
+    for (const deliver of held.splice(0)) await deliver()
+  }
+}
+
+/** Longer than the interval at which a broker expires producers. */
+const EXPIRY_MS = 11 * 60_000
+
+async function expireProducersEarly(cluster: CommandCluster): Promise<void> {
+  const expiration = new Map([['producer.id.expiration.ms', '60000']])
+  await cluster.admin.changeConfigs(ConfigResourceType.BROKER, '', expiration, [])
+}
+
+/** Makes the leader treat a request as it does after the producer's state has expired. */
+function asNewProducer(exchange: Exchange): void {
+  for (const { records } of batchesIn(exchange)) {
+    setProducerId(records!, 0, producerId(records!, 0) + 1_000_000)
+    updateChecksum(records!, 0)
+  }
+}
+
+/** Denies the command's requests of an API. */
+function deny(cluster: CommandCluster, denied: 'Fetch' | 'DescribeProducers'): void {
+  cluster.hooks.add((api, exchange) =>
+    api === denied ? refuse(exchange, 'TOPIC_AUTHORIZATION_FAILED') : undefined,
+  )
 }
 
 /** Delays Produce responses in the network, and returns the highest number of requests in flight. */
@@ -126,34 +168,74 @@ for (const [name, prepare] of Object.entries(WRITERS)) {
     }),
   )
 
-  t.test(`${name} rejects a request of the first attempt that arrives late`, (t) =>
+  t.test(`${name} duplicates no request of the first attempt that arrives late`, (t) =>
+    CommandCluster.run(1, async (cluster) => {
+      const write = await prepare(cluster, values(4500))
+      const topic = await createTopic(cluster, 1)
+      for (const answered of [0, 1]) {
+        for (const arrival of ['before the lookup', 0, 1, 2, 'after the end'] as const) {
+          await topic.recreate()
+          const deliver = holdRequests(cluster, answered)
+          let result = await write()
+          cluster.hooks.clear()
+          if (arrival === 'before the lookup') await deliver()
+          let count = 0
+          cluster.hooks.add((api, _, proceed) =>
+            api === 'Produce' && count++ === arrival ? deliver().then(() => proceed()) : undefined,
+          )
+          result = await write(`--resume=${adviceOf(result)}`)
+          if (arrival === 0) {
+            t.match(result, { exitCode: 1, stderr: /t-0: a delayed request of the earlier/ })
+            result = await write(`--resume=${adviceOf(result)}`)
+          }
+          t.equal(result.exitCode, 0)
+          cluster.hooks.clear()
+          await deliver()
+          t.strictSame(await stored(topic), values(4500), `${answered} answered, ${arrival}`)
+        }
+      }
+    }),
+  )
+
+  t.test(`${name} keeps a late request in the token of a further failure`, (t) =>
     CommandCluster.run(1, async (cluster) => {
       const write = await prepare(cluster, values(2500))
       const topic = await createTopic(cluster, 1)
-      let count = 0
-      let deliver: (() => unknown) | undefined
-      cluster.hooks.add((api, exchange, proceed) => {
-        if (api !== 'Produce' || ++count === 1) return undefined
-        const partitionData = batchesIn(exchange).map(({ index, records }) => {
-          return { index, records: Buffer.from(records!) }
-        })
-        const request = {
-          ...(exchange.request as object),
-          topicData: [{ name: 't', partitionData }],
-        }
-        deliver ??= () => proceed(request)
-        return CLOSE_CONNECTION
-      })
-      const resume = `--resume=${adviceOf(await write())}`
-      cluster.hooks.clear()
-      loseResponses(cluster, 0, 0)
-      const again = `--resume=${adviceOf(await write(resume))}`
-      cluster.hooks.clear()
-      t.match(await write(again), { exitCode: 0 })
-      const late = (await deliver!()) as ProduceResponse
-      t.equal(late.responses[0]!.partitionResponses[0]!.errorCode, ErrorCode.INVALID_PRODUCER_EPOCH)
-      t.match(await write(resume), { exitCode: 1, stderr: /already used this token/ })
-      t.strictSame(await stored(topic), values(2500))
+      for (const applied of [0, 1]) {
+        await topic.recreate()
+        const deliver = holdRequests(cluster, 1)
+        const resume = `--resume=${adviceOf(await write())}`
+        cluster.hooks.clear()
+        loseResponses(cluster, 0, applied)
+        const again = `--resume=${adviceOf(await write(resume))}`
+        cluster.hooks.clear()
+        await deliver()
+        t.match(await write(again), { exitCode: 0 })
+        if (applied === 1)
+          t.match(await write(resume), { exitCode: 1, stderr: /later attempt has used this token/ })
+        t.strictSame(await stored(topic), values(2500))
+      }
+    }),
+  )
+
+  t.test(`${name} finds its batches in the log if its producer has expired`, (t) =>
+    CommandCluster.run(1, async (cluster) => {
+      const write = await prepare(cluster, values(2500))
+      const topic = await createTopic(cluster, 1)
+      await expireProducersEarly(cluster)
+      for (const [answered, applied] of [
+        [0, 1],
+        [1, 0],
+        [1, 1],
+      ] as const) {
+        await topic.recreate()
+        loseResponses(cluster, answered, applied)
+        const failed = await write()
+        cluster.hooks.clear()
+        await cluster.sleep(EXPIRY_MS)
+        t.match(await write(`--resume=${adviceOf(failed)}`), { exitCode: 0 })
+        t.strictSame(await stored(topic), values(2500))
+      }
     }),
   )
 
@@ -161,25 +243,72 @@ for (const [name, prepare] of Object.entries(WRITERS)) {
     CommandCluster.run(1, async (cluster) => {
       const write = await prepare(cluster, values(2500))
       const topic = await createTopic(cluster, 1)
-      const expiration = new Map([['producer.id.expiration.ms', '60000']])
-      await cluster.admin.changeConfigs(ConfigResourceType.BROKER, '', expiration, [])
-      for (const answered of [0, 1]) {
-        await topic.recreate()
-        loseResponses(cluster, answered, 1)
-        const failed = await write()
-        cluster.hooks.clear()
-        const before = await stored(topic)
-        await cluster.sleep(11 * 60_000)
-        const refused = await write(`--resume=${adviceOf(failed)}`)
-        t.match(refused, { exitCode: 1, stderr: /cannot find out .* t-0 from .*expiration\.ms/ })
-        t.strictSame(await stored(topic), before)
-        t.match(await write(`--resume=${adviceOf(refused)}`), { exitCode: 0 })
-        const acknowledged = answered * (name === 'produce' ? 900 : 1000)
-        t.strictSame(await stored(topic), [...before, ...values(2500).slice(acknowledged)])
-      }
+      loseResponses(cluster, 1, 1)
+      const failed = await write()
+      cluster.hooks.clear()
+      const before = await stored(topic)
+      deny(cluster, 'DescribeProducers')
+      const refused = await write(`--resume=${adviceOf(failed)}`)
+      t.match(refused, { exitCode: 1, stderr: /cannot find out .* t-0 from .*Read permission/ })
+      t.strictSame(await stored(topic), before)
+      t.match(await write(`--resume=${adviceOf(refused)}`), { exitCode: 0 })
+      const acknowledged = name === 'produce' ? 900 : 1000
+      t.strictSame(await stored(topic), [...before, ...values(2500).slice(acknowledged)])
     }),
   )
 }
+
+t.test('late batches of single rows are not duplicated', (t) =>
+  CommandCluster.run(1, async (cluster) => {
+    const lines = values(8, 150_000)
+    const write = await WRITERS.import!(cluster, lines)
+    const topic = await createTopic(cluster, 1)
+    for (const arrival of [0, 1, 2, 6]) {
+      await topic.recreate()
+      const deliver = holdRequests(cluster, 1)
+      const failed = await write()
+      cluster.hooks.clear()
+      let count = 0
+      cluster.hooks.add((api, _, proceed) =>
+        api === 'Produce' && count++ === arrival ? deliver().then(() => proceed()) : undefined,
+      )
+      t.match(await write(`--resume=${adviceOf(failed)}`), { exitCode: 0 })
+      cluster.hooks.clear()
+      t.strictSame(await stored(topic), lines, `arrival before request ${arrival}`)
+    }
+  }),
+)
+
+t.test('the retry of old records adds no duplicate after their producer has expired', (t) =>
+  CommandCluster.run(1, async (cluster) => {
+    const topic = await createTopic(cluster, 1)
+    const rows = rowsOf(values(2500), Math.floor(cluster.world.clock.now()) - 2 * DAY_MS)
+    /** Loses one response. @param expires whether the leader then forgets the producer */
+    const write = async (lost: number, expires: boolean, mayRead = true): Promise<CommandProcess> => {
+      await topic.recreate()
+      let count = 0
+      cluster.hooks.clear()
+      if (!mayRead) deny(cluster, 'Fetch')
+      cluster.hooks.add((api, exchange, proceed) => {
+        if (api !== 'Produce') return undefined
+        if (count++ === lost) return Promise.resolve(proceed()).then(() => CLOSE_CONNECTION)
+        if (expires && count > lost) asNewProducer(exchange)
+        return undefined
+      })
+      return samsa(cluster, ['import', 't', '-', '--rows=records'], rows)
+    }
+    for (const lost of [0, 1, 2]) {
+      t.match(await write(lost, true), { exitCode: 0, stdout: /imported 2500/ })
+      t.strictSame(await stored(topic), values(2500))
+    }
+    t.match(await write(1, false, false), { exitCode: 0, stdout: /imported 2500/ })
+    for (const lost of [1, 2])
+      t.match(await write(lost, true, false), {
+        exitCode: 1,
+        stderr: /t-0 may have .* line \d001 .* twice/,
+      })
+  }),
+)
 
 t.test('a resume asks nothing if every response has arrived', (t) =>
   CommandCluster.run(1, async (cluster) => {

@@ -5,7 +5,7 @@ import { NetworkError } from '../../../env/net/network.ts'
 import { ErrorCode, errorName, KafkaError } from '../../../protocol/errors.ts'
 import { isMemoryFull } from '../../../protocol/memory-full.ts'
 import type { ProduceResponse } from '../../../protocol/schema/produce.ts'
-import type { PartitionRows } from './partitioning.ts'
+import { type PartitionRows, placeOf } from './partitioning.ts'
 
 /** The errors that a batch gets for its content or its sender. */
 export const REJECTIONS: readonly ErrorCode[] = [
@@ -35,6 +35,20 @@ export interface BatchFailure {
 
 /** A partition has records of a write, but lacks earlier ones. No resume token can describe that. */
 export class GapError extends Error {}
+
+export const overtakenError = (topic: string, { partition }: PartitionRows): Error =>
+  new KafkaError(
+    ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER,
+    `${topic}-${partition}: a delayed request of the earlier attempt has arrived during this one`,
+  )
+
+export const possibleDuplicateError = (
+  topic: string,
+  { partition, records, rows }: PartitionRows,
+): Error =>
+  new Error(
+    `${topic}-${partition} may have the records from ${placeOf(records, rows[0]!)} to ${placeOf(records, rows.at(-1)!)} twice. They were repeated after an error, and are so old that the leader may not have recognized them. Checking that needs the Read permission on the topic`,
+  )
 
 /** Describes a request that has no response. */
 export function requestFailure(error: Error, isSent: boolean): BatchFailure {

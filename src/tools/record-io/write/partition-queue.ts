@@ -3,7 +3,9 @@ import { ErrorCode } from '../../../protocol/errors.ts'
 import { incrementSequence, maxTimestamp } from '../../../protocol/records/batch.ts'
 import { buildBatchOf } from '../../../protocol/records/builder.ts'
 import { CompressionType } from '../../../protocol/records/index.ts'
+import type { LogPosition } from '../../cluster-client/producer-batches.ts'
 import type { BatchFailure } from './batch-failure.ts'
+import { type Fence, rowId } from './late-batches.ts'
 import { PackedList } from './packed-records.ts'
 import { type BatchRows, batchesOf, type PartitionRows } from './partitioning.ts'
 
@@ -22,6 +24,8 @@ export interface Producer {
 
 export interface QueuedBatch extends BatchRows {
   readonly queue: PartitionQueue
+  /** That of the queue, or of an earlier attempt; see {@link Fence}. */
+  readonly producer: Producer | undefined
   readonly baseSequence: number
   /** The default for its records. */
   readonly timestamp: number
@@ -33,6 +37,8 @@ export interface QueuedBatch extends BatchRows {
   mayBeAppended: boolean
   /** Whether the leader has acknowledged it although an earlier batch has failed. */
   isAhead: boolean
+  /** Whether it is repeated although neither the leader's state nor the log may prevent a duplicate. */
+  isUnchecked?: boolean
 }
 
 /** The batches of a partition that have not been acknowledged, in order. */
@@ -43,21 +49,51 @@ export class PartitionQueue {
   #nextSequence = 0
   /** The timestamp by which the leader expires the producer's state. */
   #stateTimeMs = Number.NEGATIVE_INFINITY
+  /** The offset after the last acknowledged batch. */
+  nextOffset: number | undefined
+  readonly #fence: Fence | undefined
   readonly partition: number
   readonly producer: Producer | undefined
 
-  constructor(partition: number, producer: Producer | undefined) {
+  constructor(partition: number, producer: Producer | undefined, fence?: Fence) {
+    this.#fence = fence
     this.partition = partition
     this.producer = producer
   }
 
   add(part: PartitionRows, maxBytes: number, timestamp: number, mayBeAppended = false): void {
-    for (const rows of batchesOf(part, maxBytes)) {
+    const { producer } = this
+    const common = { queue: this, timestamp, mayBeAppended, isAhead: false }
+    let claimed = 0
+    for (const row of this.#fence === undefined ? [] : part.rows) {
+      const identity = this.#fence!.claim(rowId(part.records, row))
+      if (identity === undefined) break
+      const [rows] = batchesOf({ ...part, rows: [row] }, maxBytes)
+      this.batches.push({ ...rows!, ...common, ...identity })
+      claimed++
+    }
+    const rest = claimed === 0 ? part : { ...part, rows: part.rows.slice(claimed) }
+    for (const rows of batchesOf(rest, maxBytes)) {
       const baseSequence = this.#nextSequence
       this.#nextSequence = incrementSequence(baseSequence, rows.rows.length)
-      const state = { mayBeAppended, isAhead: false }
-      this.batches.push({ ...rows, queue: this, baseSequence, timestamp, ...state })
+      this.batches.push({ ...rows, ...common, producer, baseSequence })
     }
+  }
+
+  /** Returns where the log can have the first batch. */
+  positionIn(topic: string): LogPosition {
+    const { records, rows, timestamp } = this.batches[0]!
+    const earliest = Math.min(records.timestampOf(rows[0]!) ?? timestamp, timestamp)
+    return { topic, partition: this.partition, offset: this.nextOffset, timestamp: earliest }
+  }
+
+  /** Tests whether the leader may have both appended a batch and expired its producer, and so would append it again. */
+  mayDuplicate(nowMs: number): boolean {
+    if (this.producer === undefined || this.producer.transactionalId !== undefined) return false
+    return this.batches.some(
+      ({ mayBeAppended, bytes }) =>
+        mayBeAppended && bytes !== undefined && nowMs - maxTimestamp(bytes, 0) >= MAX_STATE_AGE_MS,
+    )
   }
 
   get hasUnsent(): boolean {
@@ -84,8 +120,7 @@ export class PartitionQueue {
   /** Encodes the result of {@link peek}, and counts it as sent. */
   take(): QueuedBatch {
     const batch = this.batches[this.#sentCount++]!
-    const { records, rows, timestamp, baseSequence } = batch
-    const { producer } = this
+    const { records, rows, timestamp, producer, baseSequence } = batch
     const identity = producer && {
       producerId: producer.producerId,
       producerEpoch: producer.producerEpoch,
@@ -100,9 +135,12 @@ export class PartitionQueue {
   }
 
   /** Removes the first batch. */
-  acknowledge(): void {
-    this.#stateTimeMs = maxTimestamp(this.batches.shift()!.bytes!, 0)
-    this.#sentCount--
+  acknowledge(offset: number): void {
+    const { producer, bytes, rows } = this.batches.shift()!
+    if (producer === this.producer) this.#stateTimeMs = maxTimestamp(bytes!, 0)
+    else this.#fence!.onAcknowledged()
+    this.nextOffset = offset + rows.length
+    this.#sentCount = Math.max(0, this.#sentCount - 1)
   }
 
   /** Prepares a retry. No batch may be in flight. */

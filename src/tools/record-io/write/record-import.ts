@@ -263,7 +263,7 @@ export class RecordImport {
   /** @throws KafkaError */
   async write(options: WriteOptions): Promise<void> {
     const { brokers, topics, nowMs, guard, source, progress = this.progress(topics) } = options
-    const producer = progress.producer ?? options.producer
+    const common = { nowMs, guard, producer: options.producer, late: progress.late }
     this.#progress = progress
     const writers = new Map<string, TopicWriter>()
     for (const [name, { partitions, configs }] of topics) {
@@ -274,7 +274,7 @@ export class RecordImport {
         progress.add({ topic: name, partition, records, rows })
         options.onWritten?.(name, produced)
       }
-      writers.set(name, new TopicWriter(brokers, topic, { nowMs, producer, guard, onWritten }))
+      writers.set(name, new TopicWriter(brokers, topic, { ...common, onWritten }))
     }
     if (writers.size === 0) return
     const checked = this.packed ?? packed(this.#withFinalIds(this.source))

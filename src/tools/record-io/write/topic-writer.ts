@@ -6,7 +6,16 @@ import { ProduceRequest, ProduceResponse } from '../../../protocol/schema/produc
 import type { Brokers } from '../../cluster-client/brokers.ts'
 import { noLeaderError } from '../../cluster-client/metadata.ts'
 import { produceRequest } from '../../cluster-client/produce.ts'
-import { type BatchFailure, GapError, requestFailure, responseFailure } from './batch-failure.ts'
+import { findProducerBatches, type LoggedBatch } from '../../cluster-client/producer-batches.ts'
+import {
+  type BatchFailure,
+  GapError,
+  overtakenError,
+  possibleDuplicateError,
+  requestFailure,
+  responseFailure,
+} from './batch-failure.ts'
+import type { LateBatches } from './late-batches.ts'
 import { PartitionQueue, type Producer, type QueuedBatch } from './partition-queue.ts'
 import { MAX_BATCH_BYTES, type PartitionRows, placeOf } from './partitioning.ts'
 import { SendWindow } from './send-window.ts'
@@ -37,6 +46,8 @@ export interface WriterOptions {
   readonly nowMs: () => number
   /** Without it, a partition has one batch in flight, which is not repeated if it may have been appended. */
   readonly producer?: Producer | undefined
+  /** The batches of a failed attempt that this write resumes. */
+  readonly late?: LateBatches
   readonly guard?: Guard | undefined
   /** Receives the batches of each partition in order. */
   readonly onWritten?: (batch: PartitionRows, produced: ProducedBatch) => void
@@ -52,6 +63,8 @@ export class TopicWriter {
   readonly #active = new Set<PartitionQueue>()
   /** Whether a batch needs a retry, so that no further one is sent. */
   #hasFailure = false
+  /** The error for a repeated batch that the log may have twice. */
+  #doubt: Error | undefined
   /** The requests in flight. They do not reject. */
   readonly #requests = new Set<Promise<void>>()
   readonly #window = new SendWindow()
@@ -90,6 +103,7 @@ export class TopicWriter {
       this.#usualBytes = Math.max(this.#usualBytes, largest)
     }
     await this.#sendWhile(() => true)
+    if (this.#doubt !== undefined) throw this.#doubt
   }
 
   /** @returns the size of the largest batch */
@@ -98,10 +112,10 @@ export class TopicWriter {
     let largest = 0
     for (const part of parts) {
       if (part.rows.length === 0) continue
-      const queue = this.#queues.getOrInsertComputed(
-        part.partition,
-        (partition) => new PartitionQueue(partition, this.options.producer),
-      )
+      const queue = this.#queues.getOrInsertComputed(part.partition, (partition) => {
+        const fence = this.options.late?.fenceOf(this.topic.name, partition)
+        return new PartitionQueue(partition, this.options.producer, fence)
+      })
       queue.add(part, this.#maxBatchBytes, timestamp)
       this.#active.add(queue)
       for (const { size } of queue.batches) largest = Math.max(largest, size)
@@ -195,7 +209,12 @@ export class TopicWriter {
       this.#hasFailure = true
       return
     }
-    queue.acknowledge()
+    // An earlier copy needs as many offsets between the previous batch and this one.
+    if (batch.isUnchecked && offset - (queue.nextOffset ?? 0) >= rows.length) {
+      this.#doubt ??= possibleDuplicateError(this.topic.name, batch)
+      this.#hasFailure = true
+    }
+    queue.acknowledge(offset)
     if (queue.batches.length === 0) this.#active.delete(queue)
     this.options.onWritten?.(batch, { partition, offset, count: rows.length })
   }
@@ -216,12 +235,32 @@ export class TopicWriter {
     if (brokers.withFailover === undefined) throw temporary
     const attempt = async (): Promise<void> => {
       await this.#guard(() => brokers.requireTopic!(topic.name))
+      const nowMs = this.options.nowMs()
+      const risky = [...this.#active].filter((queue) => queue.mayDuplicate(nowMs))
+      const logged = await this.#guard(() =>
+        Promise.all(risky.map((each) => this.#findLogged(each))),
+      )
+      for (const [index, queue] of risky.entries()) this.#skipLogged(queue, logged[index])
       this.#sendRound()
       temporary = await this.#settle()
       if (temporary !== undefined) throw temporary
     }
     // A topic that the metadata lacks is not retried, unlike one that only its leader lacks.
     await brokers.withFailover(attempt, (error) => error === temporary || isRetriable(error))
+  }
+
+  #findLogged(queue: PartitionQueue): Promise<LoggedBatch[] | undefined> {
+    const { producerId } = queue.batches[0]!.producer!
+    return findProducerBatches(this.brokers, queue.positionIn(this.topic.name), producerId)
+  }
+
+  /** Acknowledges the batches that the log has. @param logged undefined if the log is unreadable */
+  #skipLogged(queue: PartitionQueue, logged: readonly LoggedBatch[] | undefined): void {
+    for (const batch of queue.unconfirmed) {
+      batch.isUnchecked = logged === undefined
+      const found = logged?.find(({ baseSequence }) => baseSequence === batch.baseSequence)
+      if (found !== undefined) this.#onAcknowledged(batch, found.offset)
+    }
   }
 
   /**
@@ -233,6 +272,7 @@ export class TopicWriter {
   async #settle(): Promise<Error | undefined> {
     await Promise.all(this.#requests)
     this.#hasFailure = false
+    if (this.#doubt !== undefined) throw this.#doubt
     for (const queue of this.#active) this.#requireNoGap(queue)
     let temporary: Error | undefined
     for (const queue of this.#active) {
@@ -243,6 +283,7 @@ export class TopicWriter {
         queue.split(this.#maxBatchBytes)
         continue
       }
+      if (isOvertaken(first)) throw overtakenError(this.topic.name, first)
       const canRepeat = queue.producer !== undefined || !first.mayBeAppended
       if (failure !== undefined && !(failure.isTemporary && canRepeat)) throw failure.error
       temporary ??= failure?.error
@@ -263,6 +304,10 @@ export class TopicWriter {
     )
   }
 }
+
+/** Tests whether a late batch of an earlier attempt has taken this one's sequence number. */
+const isOvertaken = ({ failure, producer, queue }: QueuedBatch): boolean =>
+  producer !== queue.producer && hasCode(failure?.error, ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER)
 
 const canBeSplit = ({ failure, rows }: QueuedBatch): boolean =>
   hasCode(failure?.error, ErrorCode.MESSAGE_TOO_LARGE, ErrorCode.RECORD_LIST_TOO_LARGE) &&

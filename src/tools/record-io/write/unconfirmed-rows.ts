@@ -1,17 +1,16 @@
 // The rows of a failed write that have no response. A resume token lists them, and the next attempt asks their
 // leaders which ones were written.
 
-import { ErrorCode } from '../../../protocol/errors.ts'
 import { incrementSequence } from '../../../protocol/records/batch.ts'
 import { compress, decompress } from '../../../protocol/records/compression.ts'
 import { CompressionType } from '../../../protocol/records/index.ts'
-import { partitionName, type TopicPartition } from '../../../protocol/topic-partition.ts'
+import { partitionName } from '../../../protocol/topic-partition.ts'
 import { withAdvice } from '../../../util/error-message.ts'
 import type { Brokers } from '../../cluster-client/brokers.ts'
 import { describeProducers } from '../../cluster-client/describe-producers.ts'
-import { listOffset } from '../../cluster-client/list-offsets.ts'
-import { namedError } from '../../cluster-client/response-errors.ts'
+import { findProducerBatches, type LogPosition } from '../../cluster-client/producer-batches.ts'
 import { invalidTokenError, type ResumeAdvice, shortList } from './failure-report.ts'
+import { rowId, withoutFirst } from './late-batches.ts'
 import type { Producer, QueuedBatch } from './partition-queue.ts'
 import type { PartitionRows } from './partitioning.ts'
 
@@ -20,16 +19,14 @@ const PREFIX = /^u([\w-]+)::/
 const MAX_JSON_BYTES = 16 * 1024 * 1024
 
 /** The consecutive batches of a partition that may have been written. */
-export interface UnconfirmedRows extends TopicPartition {
+export interface UnconfirmedRows extends LogPosition {
   readonly producer: Producer | undefined
   /** The sequence number of the first row. */
   readonly sequence: number
-  /** A lower bound on the timestamp that the first row has in the log. */
-  readonly timestamp: number
   /** Names the rows, such as `from line 5 to line 90`. */
   readonly places: string
-  /** The record count of each batch, and the text with which a token counts it as written. */
-  readonly batches: readonly (readonly [count: number, step: string])[]
+  /** The record count of each batch, and the text with which a token counts it as written. A single row also has its id. */
+  readonly batches: readonly (readonly [count: number, step: string, rowId?: string])[]
 }
 
 /** The part of a token that describes rows without an acknowledgement. */
@@ -37,8 +34,8 @@ interface Extension {
   readonly unconfirmed: readonly UnconfirmedRows[]
   /** The steps of the batches that a leader has confirmed since. */
   readonly steps: readonly string[]
-  /** The next epoch of the earlier producer. It makes a leader reject an earlier request that arrives late. */
-  readonly successor?: Producer | undefined
+  /** The batches that a leader lacked when it was asked, but that can still arrive. */
+  readonly late?: readonly UnconfirmedRows[]
 }
 
 /** Describes batches in the terms of their input. */
@@ -56,28 +53,31 @@ export function unconfirmedRows(
   const from = names.placeOf(first, first.rows[0]!)
   const to = names.placeOf(last, last.rows.at(-1)!)
   return {
-    topic,
-    partition: first.partition,
-    producer: first.queue.producer,
+    ...first.queue.positionIn(topic),
+    producer: first.producer,
     sequence: first.baseSequence,
-    timestamp: Math.min(
-      first.records.timestampOf(first.rows[0]!) ?? first.timestamp,
-      first.timestamp,
-    ),
     places: from === to ? `at ${from}` : `from ${from} to ${to}`,
-    batches: batches.map((batch) => [batch.rows.length, names.stepOf(batch)]),
+    batches: batches.map((batch) =>
+      batch.rows.length === 1
+        ? [1, names.stepOf(batch), rowId(batch.records, batch.rows[0]!)]
+        : [batch.rows.length, names.stepOf(batch)],
+    ),
   }
 }
 
 export const unconfirmedText = (all: readonly UnconfirmedRows[]): string =>
-  shortList(all.map((each) => `${partitionName(each)} ${each.places}`))
+  shortList(
+    all
+      .toSorted((a, b) => a.partition - b.partition)
+      .map((each) => `${partitionName(each)} ${each.places}`),
+  )
 
 export const withUnconfirmed = (token: string, unconfirmed: readonly UnconfirmedRows[]): string =>
   join({ unconfirmed, steps: [] }, token)
 
 function join(extension: Extension, base: string): string {
-  const { unconfirmed, steps, successor } = extension
-  if (unconfirmed.length + steps.length === 0 && successor === undefined) return base
+  const { unconfirmed, steps, late = [] } = extension
+  if (unconfirmed.length + steps.length + late.length === 0) return base
   const json = Buffer.from(JSON.stringify(extension))
   return `u${compress(CompressionType.GZIP, json).toString('base64url')}::${base}`
 }
@@ -104,52 +104,66 @@ export async function settleToken(
   token: string,
   advise: ResumeAdvice,
 ): Promise<string> {
-  const { base, unconfirmed, steps: earlier } = splitToken(token)
-  const outcomes = await Promise.all(unconfirmed.map((rows) => writtenSteps(brokers, rows)))
-  const steps = [...earlier, ...outcomes.filter((each) => typeof each !== 'string').flat()]
+  const { base, unconfirmed, steps: earlier, late: stillLate = [] } = splitToken(token)
+  const partitions = [...Map.groupBy(unconfirmed, partitionName).values()]
+  const outcomes = await Promise.all(partitions.map((attempts) => settle(brokers, attempts)))
+  const known = outcomes.filter((each) => typeof each !== 'string')
+  const steps = [...earlier, ...known.flatMap((each) => each.steps)]
+  const late = [...stillLate, ...known.flatMap((each) => each.late)]
+  const settled = join({ unconfirmed: [], steps, late }, base)
   const reason = outcomes.find((each) => typeof each === 'string')
-  if (reason === undefined) {
-    const producer = unconfirmed[0]?.producer
-    const successor = producer && { ...producer, producerEpoch: producer.producerEpoch + 1 }
-    return join({ unconfirmed: [], steps, successor }, base)
-  }
-  const unknown = unconfirmed.filter((_, i) => typeof outcomes[i] === 'string')
+  if (reason === undefined) return settled
+  const unknown = partitions.filter((_, i) => typeof outcomes[i] === 'string').flat()
   throw withAdvice(
     new TypeError(
       `cannot find out whether the last attempt has written the records for ${unconfirmedText(unknown)}, because ${reason}. Nothing more was written`,
     ),
-    `To write those records again, which can duplicate them, ${advise(join({ unconfirmed: [], steps }, base))}`,
+    `To write those records again, which can duplicate them, ${advise(settled)}`,
   )
 }
 
-/** Returns the steps of the written batches, or the reason why they are unknown. @throws KafkaError */
-async function writtenSteps(brokers: Brokers, rows: UnconfirmedRows): Promise<string[] | string> {
+/**
+ * Finds the written batches of a partition.
+ *
+ * @param attempts all have the same producer and first sequence number, so at most one has been written
+ * @returns their steps and the other batches, or the reason why they are unknown
+ * @throws KafkaError
+ */
+async function settle(
+  brokers: Brokers,
+  attempts: readonly UnconfirmedRows[],
+): Promise<{ steps: string[]; late: readonly UnconfirmedRows[] } | string> {
+  const [earliest] = attempts.toSorted((a, b) => a.timestamp - b.timestamp)
+  const next = await nextSequence(brokers, earliest!)
+  if (typeof next === 'string') return next
+  if (next === earliest!.sequence) return { steps: [], late: attempts }
+  const matches = attempts.flatMap((rows) => {
+    let { sequence } = rows
+    const ends = rows.batches.map(([count]) => {
+      sequence = incrementSequence(sequence, count)
+      return sequence
+    })
+    return ends.includes(next) ? [{ rows, count: ends.indexOf(next) + 1 }] : []
+  })
+  const [match] = matches
+  if (match === undefined)
+    return `the leader expects the sequence number ${next}, which matches none of its batches, as when a later attempt has used this token`
+  return {
+    steps: match.rows.batches.slice(0, match.count).map(([, step]) => step),
+    late: matches.flatMap(({ rows, count }) => withoutFirst(rows, count)),
+  }
+}
+
+/** Returns the sequence number after the producer's last written one, or the reason why it is unknown. */
+async function nextSequence(brokers: Brokers, rows: UnconfirmedRows): Promise<number | string> {
+  const { producerId } = rows.producer!
   const producers = await describeProducers(brokers, rows)
   if (producers === undefined)
     return 'DescribeProducers is unsupported, or the Read permission on the topic is missing'
-  const { producerId, producerEpoch } = rows.producer!
   const state = producers.find((each) => each.producerId === producerId)
-  if (state === undefined) {
-    // A leader also has no state before a producer's first batch.
-    if (rows.sequence === 0 && !(await hasRecordSince(brokers, rows))) return []
-    return 'the leader has no state of its producer, which expires after producer.id.expiration.ms'
-  }
-  if (state.producerEpoch > producerEpoch) return 'a later attempt has already used this token'
-  const nextSequence =
-    state.producerEpoch === producerEpoch ? incrementSequence(state.lastSequence, 1) : 0
-  const steps: string[] = []
-  let sequence = rows.sequence
-  for (const [count, step] of rows.batches) {
-    if (sequence === nextSequence) break
-    sequence = incrementSequence(sequence, count)
-    steps.push(step)
-  }
-  if (sequence === nextSequence) return steps
-  return `the leader's last sequence number, ${state.lastSequence}, matches none of its batches`
-}
-
-async function hasRecordSince(brokers: Brokers, rows: UnconfirmedRows): Promise<boolean> {
-  const { errorCode, offset } = await listOffset(brokers, rows, BigInt(Math.max(0, rows.timestamp)))
-  if (errorCode !== ErrorCode.NONE) throw namedError(partitionName(rows), errorCode)
-  return offset >= 0
+  if (state !== undefined) return incrementSequence(state.lastSequence, 1)
+  const logged = await findProducerBatches(brokers, rows, producerId)
+  if (logged === undefined)
+    return 'the leader has no state of its producer, and has deleted the records from that time'
+  return logged.length === 0 ? rows.sequence : incrementSequence(logged.at(-1)!.lastSequence, 1)
 }

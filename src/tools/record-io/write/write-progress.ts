@@ -4,7 +4,8 @@ import {
   invalidTokenError,
   type ResumeAdvice,
 } from './failure-report.ts'
-import type { Producer, QueuedBatch } from './partition-queue.ts'
+import { LateBatches } from './late-batches.ts'
+import type { QueuedBatch } from './partition-queue.ts'
 import { type PartitionRows, placeOf } from './partitioning.ts'
 import {
   splitToken,
@@ -44,8 +45,7 @@ export interface Batch extends PartitionRows {
 export class WriteProgress {
   /** The number of acknowledged records, without those of earlier attempts. */
   written = 0
-  /** The producer with which the token requires the write to continue. */
-  readonly producer: Producer | undefined
+  readonly late: LateBatches
   readonly #positions: Positions = new Map()
   /** The number of a file's records that {@link unwritten} has seen, by target partition. */
   readonly #seen = new Map<string, number>()
@@ -67,9 +67,9 @@ export class WriteProgress {
   constructor(input: string, targets: Targets, token?: string) {
     this.input = input
     this.targets = targets
+    const { base, steps, late } = splitToken(token ?? '')
+    this.late = new LateBatches(late)
     if (token === undefined) return
-    const { base, steps, successor } = splitToken(token)
-    this.producer = successor
     for (const each of [base, ...steps]) this.#restore(each)
   }
 
@@ -160,7 +160,7 @@ export class WriteProgress {
     advise: ResumeAdvice | undefined,
     event?: FailedWrite['event'],
   ): void {
-    const unconfirmed = this.#unconfirmed
+    const unconfirmed = [...this.#unconfirmed, ...this.late.open]
     if (this.written === 0 && unconfirmed.length === 0) return
     addFailureReport(error, {
       event,

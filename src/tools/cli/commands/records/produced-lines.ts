@@ -3,8 +3,9 @@ import { addToMessage, withAdvice } from '../../../../util/error-message.ts'
 import { unknownPartitionError } from '../../../cluster-client/cluster-client.ts'
 import { addFailureReport } from '../../../record-io/write/failure-report.ts'
 import { resumeCommand } from '../../../record-io/write/import-command.ts'
+import { LateBatches } from '../../../record-io/write/late-batches.ts'
 import { PackedRecords } from '../../../record-io/write/packed-records.ts'
-import type { Producer, QueuedBatch } from '../../../record-io/write/partition-queue.ts'
+import type { QueuedBatch } from '../../../record-io/write/partition-queue.ts'
 import { Partitioner, type PartitionRows, roundsOf } from '../../../record-io/write/partitioning.ts'
 import {
   splitToken,
@@ -22,8 +23,7 @@ export class ProducedLines {
   count = 0
   /** The start of the id of the topic that has the written lines. */
   topicId: string | undefined
-  /** The producer with which the token requires the write to continue. */
-  readonly producer: Producer | undefined
+  readonly late: LateBatches
   /** The number of leading lines that are all written, and their checksum. */
   #prefix = 0
   #prefixChecksum = 0
@@ -55,13 +55,13 @@ export class ProducedLines {
     this.topic = topic
     this.partition = partition
     this.unit = unit
+    this.late = new LateBatches(splitToken(token ?? '').late)
     if (token === undefined) return
     const { prefix, ahead, partitions, topicId, digest } = parseLineToken(token)
     this.#prefix = prefix
     this.#ahead = ahead
     this.#partitions = partitions
     this.topicId = topicId
-    this.producer = splitToken(token).successor
     this.#expectedDigest = digest
   }
 
@@ -163,7 +163,8 @@ export class ProducedLines {
 
   /** Adds the progress to an error, unless certainly nothing was written. */
   addTo(error: Error, batches: readonly (readonly QueuedBatch[])[] = []): void {
-    if (this.count === 0 && batches.length === 0) return
+    const late = this.late.open
+    if (this.count + batches.length + late.length === 0) return
     const { topic } = this
     const place = (line: number): string => `${this.unit} ${line + 1}`
     const lines = this.#lines()
@@ -174,13 +175,14 @@ export class ProducedLines {
           stepText(batch.partition, lastLineOf(batch) + 1, digestOf(0, lines, batch)),
       }),
     )
+    unconfirmed.push(...late)
     addFailureReport(error, {
       amount: `${this.count} of the`,
       written: [...this.#last].map(
         ([partition, line]) => `${topic}-${partition} up to ${place(line)}`,
       ),
       resume: resumeCommand(
-        withUnconfirmed(tokenText(this.#token(), batches.length > 0), unconfirmed),
+        withUnconfirmed(tokenText(this.#token(), unconfirmed.length > 0), unconfirmed),
       ),
       unconfirmed: unconfirmedText(unconfirmed),
     })

@@ -102,7 +102,7 @@ class ReportingProducer {
     const { brokers } = kafka
     const [[found], producer] = await Promise.all([
       brokers.withFailover(() => brokers.topics([name])),
-      written.producer ?? kafka.newProducer(),
+      kafka.newProducer(),
     ])
     this.#createdTopic = found!.errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
     const partitions = found!.partitions.length || (await countPartitions())
@@ -112,6 +112,7 @@ class ReportingProducer {
       { name },
       {
         producer,
+        late: written.late,
         nowMs: () => call.recordTimeMs(),
         guard: this.#guard,
         onWritten: (batch, produced) => this.#onWritten(batch, produced),
