@@ -121,6 +121,8 @@ export class ClusterClient implements Brokers {
   readonly #throttledUntilMs = new WeakMap<SocketTransport, number>()
   /** Whether a request has timed out, so that the broker for {@link client} must be chosen again. */
   #hasTimedOut = false
+  /** That choice while it is in flight. Every request waits for it. */
+  #search: Promise<void> | undefined
   /** The node id of that broker, unless it is the bootstrap broker. */
   #responsiveId: number | undefined
   /** Whether any broker has been reached at its advertised address. */
@@ -316,7 +318,13 @@ export class ClusterClient implements Brokers {
   async #sendToAny<V, I, RV, RI>(
     ...request: Parameters<typeof this.client.send<V, I, RV, RI>>
   ): Promise<RV> {
-    if (this.#hasTimedOut) await this.#findResponsiveBroker()
+    if (this.#hasTimedOut) {
+      this.#search ??= this.#findResponsiveBroker().finally(() => {
+        this.#hasTimedOut = false
+        this.#search = undefined
+      })
+      await this.#search
+    }
     const others = this.#knownNodes()
     const responsive = this.#brokers.get(this.#responsiveId ?? -1)
     const preferred = responsive === undefined ? this.first : this.#to(responsive)
@@ -348,7 +356,6 @@ export class ClusterClient implements Brokers {
 
   /** Probes all brokers at once, because the bootstrap address may be that of the unresponsive one. */
   async #findResponsiveBroker(): Promise<void> {
-    this.#hasTimedOut = false
     if (this.#brokers.size < 2) return
     const probes = this.addresses.map(async (broker) => {
       const problem = await this.probe(broker)

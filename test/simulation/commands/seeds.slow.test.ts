@@ -68,6 +68,7 @@ const FORMER_VARIED_FAILURES = {
   'a kill restores deleted records': 730143,
   'both a read and its commit fail': 730156,
   'records expire while an export waits for a transaction': 900009,
+  'a request is sent during the search for a responsive broker': 7100526,
 }
 for (const [name, seed] of Object.entries(FORMER_VARIED_FAILURES)) {
   t.test(name, (t) => t.resolves(simulateCommand(seed)))
