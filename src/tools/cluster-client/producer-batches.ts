@@ -11,6 +11,14 @@ import { namedError } from './response-errors.ts'
 
 const LIMITS = { isolation: 'read_uncommitted', maxBytes: 1024 * 1024 } as const
 
+/** The identity with which brokers deduplicate retried batches (KIP-98). */
+export interface Producer {
+  readonly producerId: number
+  readonly producerEpoch: number
+  /** Set if the records belong to a transaction. */
+  readonly transactionalId?: string
+}
+
 /** Lower bounds on the position of some records. */
 export interface LogPosition extends TopicPartition {
   readonly timestamp: number

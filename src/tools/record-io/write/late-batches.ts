@@ -3,9 +3,19 @@
 
 import { incrementSequence } from '../../../protocol/records/batch.ts'
 import { partitionName } from '../../../protocol/topic-partition.ts'
+import type { LogPosition, Producer } from '../../cluster-client/producer-batches.ts'
 import type { PackedRecords } from './packed-records.ts'
-import type { Producer } from './partition-queue.ts'
-import type { UnconfirmedRows } from './unconfirmed-rows.ts'
+
+/** The consecutive batches of a partition that may have been written. */
+export interface UnconfirmedRows extends LogPosition {
+  readonly producer: Producer | undefined
+  /** The sequence number of the first row. */
+  readonly sequence: number
+  /** Names the rows, such as `from line 5 to line 90`. */
+  readonly places: string
+  /** The record count of each batch, and the text with which a token counts it as written. A single row also has its id. */
+  readonly batches: readonly (readonly [count: number, step: string, rowId?: string])[]
+}
 
 /** Identifies a row in its input. */
 export const rowId = (records: PackedRecords, row: number): string =>

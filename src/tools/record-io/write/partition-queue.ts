@@ -3,7 +3,7 @@ import { ErrorCode } from '../../../protocol/errors.ts'
 import { incrementSequence, maxTimestamp } from '../../../protocol/records/batch.ts'
 import { buildBatchOf } from '../../../protocol/records/builder.ts'
 import { CompressionType } from '../../../protocol/records/index.ts'
-import type { LogPosition } from '../../cluster-client/producer-batches.ts'
+import type { LogPosition, Producer } from '../../cluster-client/producer-batches.ts'
 import type { BatchFailure } from './batch-failure.ts'
 import { type Fence, rowId } from './late-batches.ts'
 import { PackedList } from './packed-records.ts'
@@ -13,14 +13,6 @@ import { type BatchRows, batchesOf, type PartitionRows } from './partitioning.ts
 const MAX_IN_FLIGHT = 5
 /** Far below the default `producer.id.expiration.ms`, which a broker compares with record timestamps. */
 const MAX_STATE_AGE_MS = 10 * 60_000
-
-/** The identity with which brokers deduplicate retried batches (KIP-98). */
-export interface Producer {
-  readonly producerId: number
-  readonly producerEpoch: number
-  /** Set if the records belong to a transaction. */
-  readonly transactionalId?: string
-}
 
 export interface QueuedBatch extends BatchRows {
   readonly queue: PartitionQueue

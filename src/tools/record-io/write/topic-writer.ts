@@ -6,6 +6,7 @@ import { ProduceRequest, ProduceResponse } from '../../../protocol/schema/produc
 import type { Brokers } from '../../cluster-client/brokers.ts'
 import { noLeaderError } from '../../cluster-client/metadata.ts'
 import { produceRequest } from '../../cluster-client/produce.ts'
+import type { Producer } from '../../cluster-client/producer-batches.ts'
 import { findProducerBatches, type LoggedBatch } from '../../cluster-client/producer-batches.ts'
 import {
   type BatchFailure,
@@ -16,7 +17,7 @@ import {
   responseFailure,
 } from './batch-failure.ts'
 import type { LateBatches } from './late-batches.ts'
-import { PartitionQueue, type Producer, type QueuedBatch } from './partition-queue.ts'
+import { PartitionQueue, type QueuedBatch } from './partition-queue.ts'
 import { MAX_BATCH_BYTES, type PartitionRows, placeOf } from './partitioning.ts'
 import { SendWindow } from './send-window.ts'
 

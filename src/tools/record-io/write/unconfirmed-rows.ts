@@ -8,26 +8,15 @@ import { partitionName } from '../../../protocol/topic-partition.ts'
 import { withAdvice } from '../../../util/error-message.ts'
 import type { Brokers } from '../../cluster-client/brokers.ts'
 import { describeProducers } from '../../cluster-client/describe-producers.ts'
-import { findProducerBatches, type LogPosition } from '../../cluster-client/producer-batches.ts'
+import { findProducerBatches } from '../../cluster-client/producer-batches.ts'
 import { invalidTokenError, type ResumeAdvice, shortList } from './failure-report.ts'
-import { rowId, withoutFirst } from './late-batches.ts'
-import type { Producer, QueuedBatch } from './partition-queue.ts'
+import { rowId, type UnconfirmedRows, withoutFirst } from './late-batches.ts'
+import type { QueuedBatch } from './partition-queue.ts'
 import type { PartitionRows } from './partitioning.ts'
 
 /** The start of a token with such rows: `u`, their description as compressed JSON, and `::`. */
 const PREFIX = /^u([\w-]+)::/
 const MAX_JSON_BYTES = 16 * 1024 * 1024
-
-/** The consecutive batches of a partition that may have been written. */
-export interface UnconfirmedRows extends LogPosition {
-  readonly producer: Producer | undefined
-  /** The sequence number of the first row. */
-  readonly sequence: number
-  /** Names the rows, such as `from line 5 to line 90`. */
-  readonly places: string
-  /** The record count of each batch, and the text with which a token counts it as written. A single row also has its id. */
-  readonly batches: readonly (readonly [count: number, step: string, rowId?: string])[]
-}
 
 /** The part of a token that describes rows without an acknowledgement. */
 interface Extension {

@@ -4,12 +4,11 @@ import {
   invalidTokenError,
   type ResumeAdvice,
 } from './failure-report.ts'
-import { LateBatches } from './late-batches.ts'
+import { LateBatches, type UnconfirmedRows } from './late-batches.ts'
 import type { QueuedBatch } from './partition-queue.ts'
 import { type PartitionRows, placeOf } from './partitioning.ts'
 import {
   splitToken,
-  type UnconfirmedRows,
   unconfirmedRows,
   unconfirmedText,
   withUnconfirmed,
