@@ -166,6 +166,7 @@ for (const [name, reason, make] of MISTAKES) {
     const expected = containing(reason)
     assertMatch(t, broker.journal.entries().at(-1)!.reasons, [{ message: expected }])
     assertMatch(t, rejectionsLogged(), [expected])
+    t.match(rejectionsLogged()[0], /^Rejected a \w+ request: /)
     t.match(inspected(broker).causes[0], expected)
     t.match(await broker.report(), expected)
     const { problems } = await diagnoseLater(broker, 2 * LATER_MS)
@@ -243,6 +244,7 @@ for (const [api, send] of Object.entries(REPETITIONS)) {
       reasons: [{ message: expected, topic: 'jobs' }],
     })
     assertMatch(t, rejectionsLogged(), [expected])
+    t.match(rejectionsLogged()[0], /^Accepted a \w+ request that loses data on Apache Kafka: /)
     assertMatch(t, inspected(broker), { tone: 'warn', causes: [expected] })
     t.match(await broker.report(), expected)
     await client.produce({ jobs: [0] })
