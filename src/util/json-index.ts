@@ -160,6 +160,26 @@ export class JsonIndex {
     return NO_NODE
   }
 
+  itemsOf(array: number): number[] {
+    const items: number[] = []
+    const end = this.nextOf(array)
+    for (let item = this.firstChildOf(array); item < end; item = this.nextOf(item)) items.push(item)
+    return items
+  }
+
+  /** Returns the names and indexes that lead to a value, as in `/items/0`. It searches, and so is meant for errors. */
+  pathOf(node: number): string {
+    const steps: (string | number)[] = []
+    for (let parent = ROOT; parent !== node;) {
+      const children: Iterable<[string | number, number]> =
+        this.kindOf(parent) === 'array' ? this.itemsOf(parent).entries() : this.membersOf(parent)
+      const [step, child] = [...children].find(([, each]) => node < this.nextOf(each))!
+      steps.push(step)
+      parent = child
+    }
+    return `/${steps.join('/')}`
+  }
+
   /** Returns the values of an object by name. */
   membersOf(object: number): ReadonlyMap<string, number> {
     this.#members ??= new Map()

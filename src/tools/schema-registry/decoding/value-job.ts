@@ -7,7 +7,6 @@ import { JsonScanner } from '../../../util/json-scanner.ts'
 import type { AvroForm, SchemaSource, Warn } from '../format.ts'
 import type { SchemaType } from '../model.ts'
 import { TextCache } from '../text-cache.ts'
-import { messagePath } from './framing.ts'
 
 /** Values to encode with one schema. */
 export interface ValueWork extends Pick<AvroForm, 'isAvroJson'> {
@@ -65,9 +64,12 @@ function parse(text: string): Json {
   return parseJson(text, JSON_OPTIONS)
 }
 
-function treeEncoder(encode: (value: Json, text: string) => Uint8Array): ValueEncoder {
-  const fromText: ValueEncoder['fromText'] = (text, output) =>
-    output.append(encode(parse(text), text))
+/** Copies a text after the validation of its parsed value. */
+function textEncoder(validate: (value: Json, length: number) => void): ValueEncoder {
+  const fromText: ValueEncoder['fromText'] = (text, output) => {
+    validate(parse(text), text.length)
+    output.appendText(text)
+  }
   return {
     fromText,
     fromLine: (bytes, start, end, output) =>
@@ -112,18 +114,11 @@ const ENCODERS: Readonly<
   },
   JSON: async ({ source }) => {
     const validator = (await import('../json/index.ts')).json.validator(source)
-    return treeEncoder((value, text) => {
-      validator.validate(value, text.length)
-      return Buffer.from(text)
-    })
+    return textEncoder((value, length) => validator.validate(value, length))
   },
   PROTOBUF: async ({ source, message, isPlain }) => {
     const { protobuf } = await import('../protobuf/index.ts')
-    const encode = protobuf.encoder(source, message)
-    return treeEncoder((value) => {
-      const payload = encode(value)
-      return isPlain ? payload.subarray(messagePath(payload)[1]) : payload
-    })
+    return indexEncoder(protobuf.encoder(source, message, isPlain))
   },
 }
 

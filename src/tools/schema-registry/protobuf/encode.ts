@@ -1,26 +1,41 @@
 import type { DescFile, DescMessage } from '@bufbuild/protobuf'
-import type { Json } from '../../../util/json.ts'
-import { MessageEncoder } from './from-json.ts'
+import type { GrowingBuffer } from '../../../util/growing-buffer.ts'
+import type { JsonIndex } from '../../../util/json-index.ts'
 import type { Schema } from './load.ts'
+import { MessageEncoder } from './message-encoder.ts'
 import { indexesOf } from './message-indexes.ts'
+import { WireWriter } from './wire-writer.ts'
 
 /**
- * Encodes a record, preceded by the message indexes that Confluent serializers add.
+ * Appends a record, which may use schema or ProtoJSON field names.
  *
- * @param value may use schema or ProtoJSON field names
  * @throws Error that names the field, if the value does not match the message
  */
-export function encodeRecord(schema: Schema, message: DescMessage, value: Json): Buffer {
-  const bytes = new MessageEncoder(schema.registry).encode(message, value, '')
-  return Buffer.concat([indexPrefix(schema, message), bytes])
+export type EncodeRecord = (value: JsonIndex, output: GrowingBuffer) => void
+
+/** @param isPlain whether to omit the message indexes that Confluent serializers add */
+export function recordEncoder(
+  schema: Schema,
+  message: DescMessage,
+  isPlain: boolean,
+): EncodeRecord {
+  const encoder = new MessageEncoder(schema.registry, message)
+  const prefix = isPlain ? Buffer.alloc(0) : indexPrefix(schema, message)
+  return (value, output) => {
+    const { bytes, length } = encoder.encode(value)
+    output.append(prefix)
+    output.appendRange(bytes, 0, length)
+  }
 }
 
 /** Returns the serialized indexes that select a message. */
 function indexPrefix(schema: Schema, message: DescMessage): Buffer {
   const indexes = indexesOf(schema, message)
+  const output = new WireWriter()
   // A single zero abbreviates the first message.
-  const prefix = indexes.join() === '0' ? [0] : [indexes.length, ...indexes].flatMap(zigZagVarint)
-  return Buffer.from(prefix)
+  for (const each of indexes.join() === '0' ? [0] : [indexes.length, ...indexes])
+    output.zigZag(each)
+  return output.take()
 }
 
 /**
@@ -40,11 +55,4 @@ export function findMessage(file: DescFile, name: string | undefined): DescMessa
   if (found !== undefined) return found
   const known = all.map(({ typeName }) => typeName).join(', ')
   throw new TypeError(`the schema has no message ${name}; its messages are ${known}`)
-}
-
-function zigZagVarint(value: number): number[] {
-  const bytes: number[] = []
-  let left = 2 * value
-  for (; left > 0x7f; left >>>= 7) bytes.push((left & 0x7f) | 0x80)
-  return [...bytes, left]
 }

@@ -1,228 +1,106 @@
+/** Reads the values of a Protobuf message from JSON: numbers, the well-known types, and serialized parts. */
 import {
-  type DescEnum,
-  type DescExtension,
-  type DescField,
   type DescMessage,
   fromJson,
-  getExtension,
   type JsonValue,
-  type Message,
-  type Registry,
   ScalarType,
-  setExtension,
   toBinary,
 } from '@bufbuild/protobuf'
-import { type ReflectMessage, reflect } from '@bufbuild/protobuf/reflect'
-import { BinaryReader, base64Decode } from '@bufbuild/protobuf/wire'
-import { type Any, hasCustomJsonRepresentation, isWrapperDesc } from '@bufbuild/protobuf/wkt'
-import { excerpt, listed } from '../../../util/format.ts'
+import { BinaryReader, BinaryWriter, base64Decode } from '@bufbuild/protobuf/wire'
+import { isWrapperDesc } from '@bufbuild/protobuf/wkt'
 import { parseDateTime } from '../../../util/iso-8601.ts'
-import { isArray, isObject, type Json, JsonNumber, type JsonObject } from '../../../util/json.ts'
-import { exactInteger, nearestFloat } from '../decoding/numbers.ts'
-import { ANY, packedType, UNKNOWN_FIELDS } from './json-mapping.ts'
+import type { JsonNumber } from '../../../util/json.ts'
+import type { JsonIndex } from '../../../util/json-index.ts'
+import { exactInteger, nearestFloatAt } from '../decoding/numbers.ts'
+import { isLong } from './scalar-encoding.ts'
+import { MAX_DEPTH } from './wire-reader.ts'
 
-const MAX_SHOWN = 100
-const MAX_SYMBOLS = 50
 const DURATION = /^-?\d+(\.\d{1,9})?s$/
-const PACKED_FORM = '{"type_url":"…","value":"BASE64"}'
-const { INT64, UINT64, SINT64, FIXED64, SFIXED64, FLOAT, DOUBLE } = ScalarType
-const LONGS: readonly ScalarType[] = [INT64, UINT64, SINT64, FIXED64, SFIXED64]
+const { FLOAT, DOUBLE } = ScalarType
 
-/** The type of a value. Undefined for an unknown field, which `fromJson` reports. */
-type ValueType = DescMessage | ScalarType | undefined
+export const invalid = (problem: string, json: JsonIndex, node: number): Error =>
+  new Error(`${problem} (at ${json.pathOf(node)})`)
 
-/**
- * Serializes the JSON form of a message. `fromJson` reads most of it. A second pass adds the parts that it
- * would reject or change: `Any` messages and unknown fields.
- */
-export class MessageEncoder {
-  private readonly registry: Registry
-
-  constructor(registry: Registry) {
-    this.registry = registry
-  }
-
-  /** @throws Error that names the field, if the value does not match the message */
-  encode(desc: DescMessage, value: Json, path: string): Uint8Array {
-    const message = fromJson(desc, this.#protoJson(value, desc, path), { registry: this.registry })
-    this.#complete(reflect(desc, message), value, path)
-    return toBinary(desc, message)
-  }
-
-  /** Converts exact JSON to the input of `fromJson`, which reads 64-bit integers exactly only from strings. */
-  #protoJson(value: Json, type: ValueType, path: string): JsonValue {
-    const desc = typeof type === 'object' ? type : undefined
-    if (desc && isWrapperDesc(desc)) return this.#protoJson(value, desc.fields[0].scalar, path)
-    if (value instanceof JsonNumber) return protoNumber(value, desc ? DOUBLE : type, path)
-    if (isArray(value)) return value.map((item, i) => this.#protoJson(item, type, `${path}/${i}`))
-    if (desc && typeof value === 'string') checkTime(desc, value, path)
-    if (!isObject(value)) return value
-    if (desc?.typeName === ANY) return {}
-    if (desc === undefined || hasCustomJsonRepresentation(desc)) {
-      return mapValues(value, (key, item) => this.#protoJson(item, type, `${path}/${key}`))
-    }
-    return mapValues(without(value, UNKNOWN_FIELDS), (key, item) => {
-      const [field, at] = [this.#field(desc, key, path), `${path}/${key}`]
-      if (field?.enum) checkEnum(field.enum, item, at)
-      if (field?.fieldKind !== 'map' || !isObject(item))
-        return this.#protoJson(item, typeOf(field), at)
-      return mapValues(item, (name, each) => this.#protoJson(each, typeOf(field), `${at}/${name}`))
-    })
-  }
-
-  #field(desc: DescMessage, key: string, path: string): DescField | DescExtension | undefined {
-    if (!key.startsWith('['))
-      return desc.fields.find((each) => each.name === key || each.jsonName === key)
-    const extension = this.registry.getExtension(key.slice(1, -1))
-    if (extension?.extendee.typeName === desc.typeName) return extension
-    throw invalid(`${desc.typeName} has no extension ${key}`, path)
-  }
-
-  #complete(target: ReflectMessage, value: Json, path: string): void {
-    if (!isObject(value) || !needsSecondPass(target.desc)) return
-    if (target.desc.typeName === ANY) {
-      Object.assign(
-        target.message,
-        value.has('@type') ? this.#pack(value, path) : packed(value, path),
+/** Returns a value with its numbers checked for a type. A 64-bit integer is a string unless it is short. */
+export function valueAt(json: JsonIndex, node: number, type: ScalarType): JsonValue {
+  switch (json.kindOf(node)) {
+    case 'number':
+      return numberAt(json, node, type)
+    case 'string':
+      return json.stringOf(node)
+    case 'boolean':
+      return json.isTrue(node)
+    case 'null':
+      return null
+    case 'array':
+      return json.itemsOf(node).map((item) => valueAt(json, item, type))
+    case 'object':
+      return Object.fromEntries(
+        [...json.membersOf(node)].map(([name, item]) => [name, valueAt(json, item, type)]),
       )
-      return
-    }
-    for (const [key, item] of value) {
-      const [field, at] = [this.#field(target.desc, key, path), `${path}/${key}`]
-      if (key === UNKNOWN_FIELDS) addUnknownFields(target, item, at)
-      if (item === null || !field?.message || !needsSecondPass(field.message)) continue
-      if (field.kind === 'extension') {
-        const content = getExtension(target.message, field)
-        const messages = [content].flat().map((each) => reflect(field.message, each as Message))
-        this.#completeEach(messages, item, at)
-        setExtension(target.message, field, content)
-      } else if (field.fieldKind === 'map') {
-        for (const [name, each] of item as JsonObject) {
-          const entry = target.get(field).get(mapKey(name, field.mapKey))
-          this.#complete(entry as ReflectMessage, each, `${at}/${name}`)
-        }
-      } else {
-        const messages = field.fieldKind === 'list' ? [...target.get(field)] : [target.get(field)]
-        this.#completeEach(messages as ReflectMessage[], item, at)
-      }
-    }
-  }
-
-  #completeEach(targets: readonly ReflectMessage[], value: Json, path: string): void {
-    if (!isArray(value)) this.#complete(targets[0]!, value, path)
-    else for (const [i, item] of value.entries()) this.#complete(targets[i]!, item, `${path}/${i}`)
-  }
-
-  #pack(value: JsonObject, path: string): Pick<Any, 'typeUrl' | 'value'> {
-    const url = value.get('@type')
-    if (typeof url !== 'string') throw invalid('@type must be a string', path)
-    const desc = packedType(this.registry, url)
-    if (desc === undefined) {
-      throw invalid(
-        `the schema does not define or import ${url}; write the Any as ${PACKED_FORM}`,
-        path,
-      )
-    }
-    const isWrapped = hasCustomJsonRepresentation(desc) && value.has('value') && value.size === 2
-    return {
-      typeUrl: url.includes('/') ? url : `type.googleapis.com/${url}`,
-      value: this.encode(desc, isWrapped ? value.get('value')! : without(value, '@type'), path),
-    }
   }
 }
 
-const invalid = (problem: string, path: string): Error =>
-  new Error(`${problem} (at ${path || '/'})`)
-
-const needsSecondPass = (desc: DescMessage): boolean =>
-  desc.typeName === ANY || !hasCustomJsonRepresentation(desc)
-
-const without = (value: JsonObject, key: string): JsonObject =>
-  value.has(key) ? new Map([...value].filter(([name]) => name !== key)) : value
-
-/** Normalizes a map key as `fromJson` does. */
-function mapKey(text: string, type: ScalarType): string | number {
-  if (type === ScalarType.STRING || type === ScalarType.BOOL) return text
-  return LONGS.includes(type)
-    ? text.replace(/^-?0+$/, '0').replace(/^(-?)0+(?=\d)/, '$1')
-    : Number(text)
+function numberAt(json: JsonIndex, node: number, type: ScalarType): number | string {
+  if (type === FLOAT || type === DOUBLE) {
+    const number = nearestFloatAt(json, node, type === FLOAT ? 'float' : 'double')
+    // The shortest decimal of the largest float exceeds the range until it is rounded.
+    if (number !== undefined) return type === FLOAT ? Math.fround(number) : number
+  } else {
+    const short = json.shortNumberOf(node)
+    if (Number.isInteger(short)) return short
+    const integer = exactInteger(json.outlineOf(node) as JsonNumber)
+    if (integer !== undefined) return isLong(type) ? String(integer) : Number(integer)
+  }
+  const name = ScalarType[type].toLowerCase()
+  throw invalid(`${json.print(node)} does not match the type ${name}`, json, node)
 }
 
-/** Checks the names in the value of a single, repeated or map field. `fromJson` would not list the symbols. */
-function checkEnum(desc: DescEnum, value: Json, path: string): void {
-  for (const item of isArray(value) || isObject(value) ? value.values() : [value]) {
-    if (typeof item !== 'string' || desc.values.some(({ name }) => name === item)) continue
-    const symbols = listed(
-      desc.values.map(({ name }) => name),
-      MAX_SYMBOLS,
-    )
-    const shown = excerpt(JSON.stringify(item), MAX_SHOWN)
+/** Returns the value of a well-known type as the input of {@link encodeWellKnown}. */
+export function wellKnownAt(json: JsonIndex, node: number, desc: DescMessage): JsonValue {
+  const value = valueAt(json, node, isWrapperDesc(desc) ? desc.fields[0].scalar : DOUBLE)
+  if (typeof value !== 'string') return value
+  // The library would read some texts as another time, such as 30 February.
+  if (desc.typeName === 'google.protobuf.Timestamp' && !parseDateTime(value))
+    throw invalid(`${JSON.stringify(value)} is not a valid timestamp`, json, node)
+  if (desc.typeName === 'google.protobuf.Duration' && !DURATION.test(value))
+    throw invalid(`${JSON.stringify(value)} is not a duration such as "1.5s"`, json, node)
+  return value
+}
+
+/** @param depth the number of enclosing messages */
+export function encodeWellKnown(desc: DescMessage, value: JsonValue, depth: number): Uint8Array {
+  const recursionLimit = MAX_DEPTH - depth
+  try {
+    return toBinary(desc, fromJson(desc, value, { recursionLimit }))
+  } catch (error) {
+    const { message } = error as Error
     throw new Error(
-      `${shown} does not match the type ${desc.typeName} (at ${path}): the enum's symbols are ${symbols}`,
+      message.replace(`depth of ${recursionLimit} reached`, `depth of ${MAX_DEPTH} reached`),
     )
   }
 }
 
-/** Rejects text that `fromJson` would read as another time, such as 30 February. */
-function checkTime({ typeName }: DescMessage, text: string, path: string): void {
-  if (typeName === 'google.protobuf.Timestamp' && !parseDateTime(text)) {
-    throw invalid(`${JSON.stringify(text)} is not a valid timestamp`, path)
-  }
-  if (typeName === 'google.protobuf.Duration' && !DURATION.test(text)) {
-    throw invalid(`${JSON.stringify(text)} is not a duration such as "1.5s"`, path)
-  }
-}
-
-/** Reads an `Any` whose content is already serialized. */
-function packed(value: JsonObject, path: string): Pick<Any, 'typeUrl' | 'value'> {
-  const urlKey = value.has('typeUrl') ? 'typeUrl' : 'type_url'
-  const typeUrl = value.size === 0 ? '' : value.get(urlKey)
-  if (typeof typeUrl !== 'string' || without(value, 'value').size > 1) {
-    throw invalid(`an Any must have "@type" and its fields, or be ${PACKED_FORM}`, path)
-  }
-  return { typeUrl, value: bytesOf(value.get('value') ?? '', `${path}/value`) }
-}
-
-function addUnknownFields(target: ReflectMessage, value: Json, path: string): void {
-  const reader = new BinaryReader(bytesOf(value, path))
-  const fields = target.getUnknown() ?? []
+/** Returns the wire format of the unknown fields. */
+export function unknownFieldsAt(json: JsonIndex, node: number): Uint8Array {
+  const reader = new BinaryReader(bytesAt(json, node))
+  const writer = new BinaryWriter()
   try {
     while (reader.pos < reader.len) {
-      const [no, wireType] = reader.tag()
-      fields.push({ no, wireType, data: reader.skip(wireType, no) })
+      const [number, wireType] = reader.tag()
+      writer.tag(number, wireType).raw(reader.skip(wireType, number))
     }
   } catch (error) {
-    throw invalid(`the bytes are not Protobuf fields: ${(error as Error).message}`, path)
+    throw invalid(`the bytes are not Protobuf fields: ${(error as Error).message}`, json, node)
   }
-  target.setUnknown(fields)
+  return writer.finish()
 }
 
-function bytesOf(value: Json, path: string): Uint8Array {
-  if (typeof value !== 'string') throw invalid('expected a Base64 string', path)
+export function bytesAt(json: JsonIndex, node: number): Uint8Array {
+  if (json.kindOf(node) !== 'string') throw invalid('expected a Base64 string', json, node)
   try {
-    return base64Decode(value)
+    return base64Decode(json.stringOf(node))
   } catch {
-    throw invalid('the string is not valid Base64', path)
+    throw invalid('the string is not valid Base64', json, node)
   }
-}
-
-const mapValues = (
-  object: ReadonlyMap<string, Json>,
-  convert: (key: string, item: Json) => JsonValue,
-): JsonValue => Object.fromEntries([...object].map(([key, item]) => [key, convert(key, item)]))
-
-const typeOf = (field: Pick<DescField, 'message' | 'scalar'> | undefined): ValueType =>
-  field && (field.message ?? field.scalar ?? ScalarType.INT32)
-
-function protoNumber(value: JsonNumber, type: ValueType, path: string): JsonValue {
-  if (typeof type !== 'number') return Number(value.text)
-  const isFloat = type === FLOAT || type === DOUBLE
-  const number = isFloat
-    ? nearestFloat(value, type === FLOAT ? 'float' : 'double')
-    : exactInteger(value)
-  // The shortest decimal of the largest float exceeds the range until it is rounded.
-  if (number !== undefined && type === FLOAT) return Math.fround(Number(number))
-  if (number !== undefined) return LONGS.includes(type) ? String(number) : Number(number)
-  const name = ScalarType[type].toLowerCase()
-  throw new Error(`${value.text} does not match the type ${name} (at ${path || '/'})`)
 }

@@ -1,12 +1,11 @@
 import { ScalarType, toBinary } from '@bufbuild/protobuf'
 import { FileDescriptorProtoSchema, isWrapperDesc } from '@bufbuild/protobuf/wkt'
-import type { Json } from '../../../util/json.ts'
 import { JsonOutput } from '../decoding/json-output.ts'
 import type { JsonText } from '../decoding/typed-json.ts'
 import type { ExplainWork, RangeDecoder } from '../format.ts'
 import { compareFiles, type Difference, localName } from './compare.ts'
 import { recordDecoder } from './decoder.ts'
-import { encodeRecord, findMessage } from './encode.ts'
+import { type EncodeRecord, findMessage, recordEncoder } from './encode.ts'
 import { explainFiles } from './explain.ts'
 import { load, type Source } from './load.ts'
 import { indexesOf, messageAt, splitPayload } from './message-indexes.ts'
@@ -103,14 +102,13 @@ export const protobuf = {
   },
 
   /**
-   * Returns a function that encodes values in the form that `decode` returns; see `encodeRecord`.
+   * Returns a function that encodes values in the form that `decode` returns; see `recordEncoder`.
    *
    * @throws TypeError if the schema has no such message
    */
-  encoder(source: Source, messageName?: string): (value: Json) => Buffer {
+  encoder(source: Source, messageName?: string, isPlain = false): EncodeRecord {
     const schema = load(source)
-    const message = findMessage(schema.file, messageName)
-    return (value) => encodeRecord(schema, message, value)
+    return recordEncoder(schema, findMessage(schema.file, messageName), isPlain)
   },
 
   /** Returns whether each field of a message is a `string`, by its name and its JSON name. */

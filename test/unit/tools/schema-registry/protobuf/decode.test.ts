@@ -1,9 +1,18 @@
 import { t } from '#tap'
 import { protobuf } from '../../../../../src/tools/schema-registry/protobuf/index.ts'
+import { GrowingBuffer } from '../../../../../src/util/growing-buffer.ts'
 import { parseJson } from '../../../../../src/util/json.ts'
+import { JsonIndex } from '../../../../../src/util/json-index.ts'
 
 const decodeWith = (...args: Parameters<typeof protobuf.decode>): unknown =>
   JSON.parse(protobuf.decode(...args).json)
+
+function encodeWith(json: string, ...args: Parameters<typeof protobuf.encoder>): Buffer {
+  const output = new GrowingBuffer()
+  protobuf.encoder(...args)(new JsonIndex().loadValue(parseJson(json)), output)
+  return output.take()
+}
+
 const source = {
   schema: `syntax = "proto3"; import "google/protobuf/timestamp.proto"; import "google/protobuf/any.proto";
     message A {
@@ -58,12 +67,7 @@ t.test('message indexes count the map entry types that a schema declares', async
   t.strictSame(decodeWith(stored, [0], labels), { labels: { k: 'v' } })
   t.strictSame(decodeWith(text, [0, 0], bytes), { sku: 'a' })
   const encoded = [stored, text].map((schema) =>
-    protobuf
-      .encoder(
-        schema,
-        'Order.Note',
-      )(new Map([['text', 'a']]))
-      .toString('hex'),
+    encodeWith('{"text":"a"}', schema, 'Order.Note').toString('hex'),
   )
   t.strictSame(encoded, ['0400040a0161', '0400020a0161'], 'writes the indexes [0, 2] and [0, 1]')
   t.equal(protobuf.normalise(stored), protobuf.normalise(text))
@@ -105,7 +109,7 @@ t.test(
     }
     extend P { optional string note = 100; }`
     const parcels = { schema, references: [] }
-    const encode = (json: string) => protobuf.encoder(parcels)(parseJson(json)).subarray(1)
+    const encode = (json: string) => encodeWith(json, parcels).subarray(1)
     for (const json of [
       '{"weight":19.99,"g":{"n":1},"[note]":"fragile","@unknown":"uD4H"}',
       '{"any":{"type_url":"type.googleapis.com/shop.Book","value":"CgFh"}}',
