@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Properties;
 import java.util.Scanner;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.common.errors.WakeupException;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.serialization.StringDeserializer;
@@ -15,7 +16,7 @@ import org.apache.kafka.streams.StreamsBuilder;
 import org.apache.kafka.streams.kstream.Materialized;
 import org.apache.kafka.streams.state.Stores;
 
-/** A consumer for each group protocol, and a stateful exactly-once Kafka Streams application. */
+/** A consumer for each group protocol, a share consumer, and a stateful exactly-once Kafka Streams application. */
 public class CorrectApplications {
   public static void main(String[] args) throws Exception {
     var instances = new ArrayDeque<List<Runnable>>();
@@ -27,6 +28,7 @@ public class CorrectApplications {
       instances.add(List.of(
           consume(args[0], "java", "orders", Map.of("group.protocol", "consumer", "isolation.level", "read_committed")),
           consume(args[0], "java-classic", "ledger", Map.of("heartbeat.interval.ms", "500")),
+          share(args[0]),
           count(args[0])));
     }
     System.exit(0);
@@ -47,6 +49,21 @@ public class CorrectApplications {
         while (true) consumer.poll(Duration.ofMillis(200));
       } catch (WakeupException stopped) {
         // Closing commits the position and leaves the group.
+      }
+    }).start();
+    return consumer::wakeup;
+  }
+
+  /** Starts a share consumer, and returns the function that stops it. */
+  static Runnable share(String bootstrap) {
+    Map<String, Object> config = Map.of("bootstrap.servers", bootstrap, "group.id", "java-share");
+    var consumer = new KafkaShareConsumer<>(config, new StringDeserializer(), new StringDeserializer());
+    new Thread(() -> {
+      try (consumer) {
+        consumer.subscribe(List.of("ledger"));
+        while (true) consumer.poll(Duration.ofMillis(200));
+      } catch (WakeupException stopped) {
+        // Closing acknowledges the records and leaves the group.
       }
     }).start();
     return consumer::wakeup;

@@ -1,4 +1,4 @@
-// @tools jdk kafka go confluent-kafka
+// @tools jdk kafka go confluent-kafka aiokafka kafka-python confluent-javascript platformatic
 // @weight 2
 // @timeout 900
 
@@ -16,7 +16,7 @@ import type { DiagnosedGroup } from '../../../src/tools/console/groups/routes.ts
 import { describeWarning } from '../../../src/tools/diagnostics/diagnosis/checks/warnings/client-warning.ts'
 import type { Rebalance } from '../../../src/tools/diagnostics/diagnosis/evidence/rebalance.ts'
 import type { Finding } from '../../../src/tools/diagnostics/diagnosis/rules/finding.ts'
-import type { RuleName } from '../../../src/tools/diagnostics/diagnosis/rules/rules.ts'
+import { RULES, type RuleName } from '../../../src/tools/diagnostics/diagnosis/rules/rules.ts'
 import { compileJava, javaCommand, kill } from '../../support/clients/java.ts'
 import { run } from '../../support/run.ts'
 import { temporaryDirectory } from '../../support/teardown.ts'
@@ -36,18 +36,42 @@ const INPUTS = {
   'java-classic': 'ledger',
   'franz-go': 'orders',
   streams: 'orders',
+  'java-share': 'ledger',
+  sarama: 'orders',
+  'kafka-go': 'ledger',
+  aiokafka: 'orders',
+  'kafka-python': 'orders',
+  'confluent-node': 'orders',
+  platformatic: 'orders',
 }
 const GROUPS = Object.keys(INPUTS)
 /** A guess, blame or advice. */
 const ACCUSATION =
   /\b(probably|likely|may be|either|stuck|is slow|stalled|crash\w*|did you mean|you must|should)\b|[.:] (set|use|fix|increase|check|commit) /i
-/** Rules above `info` that describe the brokers, which are stopped here and may be overloaded. */
-const BROKER_RULES: readonly RuleName[] = [
+/** The problems of the brokers, which are true after one has been stopped. */
+const OUTAGE_RULES: readonly RuleName[] = [
   'broker-down',
   'no-leader',
   'failed-request',
-  'no-response',
   'no-coordinator',
+  'not-enough-replicas',
+]
+/** The notes that can be true of these applications. A busy machine also delays responses. */
+const POSSIBLE_RULES: readonly RuleName[] = [
+  'absent-member',
+  'all-acquired',
+  'at-end',
+  'committed-to-end',
+  'empty-topic',
+  'fetched-uncommitted',
+  'long-rebalance',
+  'no-assignment',
+  'no-members',
+  'no-response',
+  'open-transaction',
+  'rebalancing',
+  'records-elsewhere',
+  'still-processing',
 ]
 /** The applications read everything from the start, and the capture is complete. */
 const UNTRUE_FOR_INPUTS: readonly RuleName[] = ['started-at-end', 'only-aborted', 'records-deleted']
@@ -66,13 +90,29 @@ const cluster = await startCluster({
     'group.consumer.min.heartbeat.interval.ms': '500',
     'group.consumer.heartbeat.interval.ms': '500',
   },
-  seed: { topics: { orders: { partitions: 2 }, ledger: {}, copies: {} } },
+  seed: {
+    topics: { orders: { partitions: 2 }, ledger: {}, copies: {} },
+    shareGroups: { 'java-share': { configs: { 'share.auto.offset.reset': 'earliest' } } },
+  },
 })
 t.teardown(() => cluster.close())
 const { bootstrapServers } = cluster
 const applications = [
   { command: process.execPath, args: [`${SOURCES}/kafkajs.mjs`, bootstrapServers] },
   { command: process.env.SAMSA_TEST_PYTHON!, args: [`${SOURCES}/librdkafka.py`, bootstrapServers] },
+  {
+    command: process.env.SAMSA_TEST_PYTHON!,
+    args: [`${SOURCES}/with_aiokafka.py`, bootstrapServers],
+  },
+  {
+    command: process.env.SAMSA_TEST_KAFKA_PYTHON!,
+    args: [`${SOURCES}/with_kafka_python.py`, bootstrapServers],
+  },
+  { command: process.execPath, args: [`${SOURCES}/confluent.mjs`, bootstrapServers] },
+  {
+    command: process.execPath,
+    args: ['test/compat/platformatic/client/correct.mjs', bootstrapServers],
+  },
   { command: copier, args: [bootstrapServers] },
   javaCommand(classes, 'CorrectApplications', [bootstrapServers]),
 ].map(({ command, args }) => spawn(command, args, { stdio: ['pipe', 'ignore', 'inherit'] }))
@@ -106,14 +146,17 @@ async function get<T>(path: string): Promise<T> {
 const rebalancesOf = async (groupId: string) =>
   (await get<{ rebalances: Rebalance[] }>(`console/api/groups/${groupId}/rebalances`)).rebalances
 
-const accusations = new Set<string>()
+const accusations = new Map<string, string>()
 const examples = new Map<RuleName, string>()
 
-const isWrong = ({ rule, tone, text }: Finding): boolean =>
-  ACCUSATION.test(text) ||
-  rule === 'write-not-repeated' ||
-  (tone !== 'info' && !BROKER_RULES.includes(rule)) ||
-  (UNTRUE_FOR_INPUTS.includes(rule) && /`(orders|ledger)-/.test(text))
+/** The rules that the situations so far have made possible. */
+const possible = new Set(POSSIBLE_RULES)
+
+function isWrong({ rule, text }: Finding): boolean {
+  if (ACCUSATION.test(text)) return true
+  if (UNTRUE_FOR_INPUTS.includes(rule)) return /\b(orders|ledger)-/.test(text)
+  return !possible.has(rule)
+}
 
 /** Collects the accusations in the console, the warnings and the test report. */
 async function inspect(): Promise<readonly DiagnosedGroup[]> {
@@ -127,12 +170,17 @@ async function inspect(): Promise<readonly DiagnosedGroup[]> {
     ({ findings }) => findings,
   )) {
     examples.set(each.rule, each.text)
-    if (isWrong(each)) accusations.add(each.text)
+    if (isWrong(each))
+      accusations.set(
+        `${each.rule} ${each.text.replace(/[\d.]+/g, '')}`,
+        `${each.rule}: ${each.text}`,
+      )
   }
   const { warnings } = await get<{ warnings: ClientWarning[] }>('journal/warnings')
-  for (const each of warnings) accusations.add(describeWarning(each))
+  for (const each of warnings) accusations.set(each.kind + each.subject, describeWarning(each))
   for (const line of (await cluster.report()).split('\n')) {
-    if (ACCUSATION.test(line) || line.startsWith('Risky')) accusations.add(line)
+    if (line.includes(RULES['no-response'].title)) continue
+    if (ACCUSATION.test(line) || line.startsWith('Risky')) accusations.set(line, line)
   }
   return groups
 }
@@ -147,7 +195,7 @@ async function inspectUntil(condition: (group: DiagnosedGroup) => boolean): Prom
     return pending.length === 0
   }
   await until(isMet, 'the groups', TIMEOUT_MS).catch((cause) => {
-    throw new Error(`${cause.message}; pending: ${pending}`, { cause })
+    throw new Error(`${cause.message}; pending: ${pending}\n${[...accusations.values()].join('\n')}`, { cause })
   })
 }
 
@@ -192,7 +240,11 @@ const SITUATIONS: Record<string, () => Promise<unknown>> = {
   },
   rebalances: async () => {
     await Promise.all([scale('start', 2), producer.sendBatch(inputs(20))])
+    // The last fetch of a closing consumer can return records, which the next owner processes.
+    possible.add('left-uncommitted')
     await Promise.all([scale('stop', 1), producer.sendBatch(inputs(20))])
+    await caughtUp()
+    possible.delete('left-uncommitted')
   },
   'a restart with one unread record': async () => {
     await scale('stop', 0)
@@ -202,12 +254,22 @@ const SITUATIONS: Record<string, () => Promise<unknown>> = {
   },
   'a leader change': async () => {
     const leader = await cluster.waitForLeader('orders')
+    for (const rule of OUTAGE_RULES) possible.add(rule)
     await leader.stop()
     await producer.sendBatch(inputs(20))
     await caughtUp()
     await leader.start()
     await producer.sendBatch(inputs(2))
   },
+  'a restart of each broker, which moves every coordinator': async () => {
+    for (const broker of cluster.brokers) {
+      await broker.stop()
+      await broker.start()
+      await producer.sendBatch(inputs(2))
+      await caughtUp()
+    }
+  },
+  'a stop of all applications after the restarts': () => scale('stop', 0),
 }
 
 for (const [name, situation] of Object.entries(SITUATIONS)) {
@@ -215,12 +277,19 @@ for (const [name, situation] of Object.entries(SITUATIONS)) {
     accusations.clear()
     await situation()
     await caughtUp()
-    t.strictSame([...accusations], [])
+    t.strictSame([...accusations.values()], [])
   })
 }
 
 t.test('rebalances have observed causes, and only eager members revoke everything', async (t) => {
-  for (const groupId of GROUPS.filter((id) => id !== 'streams')) {
+  for (const groupId of [
+    'kafkajs',
+    'kafkajs-slow',
+    'librdkafka',
+    'java',
+    'java-classic',
+    'franz-go',
+  ]) {
     const rebalances = await rebalancesOf(groupId)
     const causes = rebalances.flatMap((each) => each.causes)
     t.comment(`${groupId}: ${causes.join(' ')}`)

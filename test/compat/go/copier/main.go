@@ -1,4 +1,4 @@
-// An exactly-once copier for ../../diagnoses/correct-clients.full.test.ts.
+// An exactly-once copier and two consumers for ../../diagnoses/correct-clients.full.test.ts.
 package main
 
 import (
@@ -57,13 +57,18 @@ func main() {
 		}
 		running, stop := context.WithCancel(context.Background())
 		instances = append(instances, stop)
-		go func() {
-			for running.Err() == nil {
-				if err := copyOrders(running, fmt.Sprint("copier-", number)); err != nil {
-					log.Print("restarting after: ", err)
-					time.Sleep(time.Second)
-				}
-			}
-		}()
+		go repeat(running, func(running context.Context) error { return copyOrders(running, fmt.Sprint("copier-", number)) })
+		go repeat(running, consumeWithSarama)
+		go repeat(running, consumeWithKafkaGo)
+	}
+}
+
+// Restarts an application after an error, until it is stopped.
+func repeat(running context.Context, application func(context.Context) error) {
+	for running.Err() == nil {
+		if err := application(running); err != nil && running.Err() == nil {
+			log.Print("restarting after: ", err)
+			time.Sleep(time.Second)
+		}
 	}
 }
