@@ -195,7 +195,10 @@ async function inspectUntil(condition: (group: DiagnosedGroup) => boolean): Prom
     return pending.length === 0
   }
   await until(isMet, 'the groups', TIMEOUT_MS).catch((cause) => {
-    throw new Error(`${cause.message}; pending: ${pending}\n${[...accusations.values()].join('\n')}`, { cause })
+    throw new Error(
+      `${cause.message}; pending: ${pending}\n${[...accusations.values()].join('\n')}`,
+      { cause },
+    )
   })
 }
 

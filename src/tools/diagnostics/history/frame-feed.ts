@@ -8,7 +8,7 @@ import { ApiKey } from '../../../protocol/api-keys.ts'
 import { apis } from '../../../protocol/apis.ts'
 import { SIZE_BYTES } from '../../../protocol/big-endian.ts'
 import { RequestHeader, requestHeaderVersion } from '../../../protocol/codec/headers.ts'
-import { DecodeError, decode } from '../../../protocol/codec/index.ts'
+import { decode } from '../../../protocol/codec/index.ts'
 import { hasVersion } from '../../../protocol/codec/message.ts'
 import type { ApiVersionsRequest } from '../../../protocol/schema/api-versions.ts'
 import { contentOf } from '../../capture/content.ts'
@@ -43,15 +43,24 @@ export class FrameFeed {
 
   /** Creates the listener of one connection, which passes all events on to another one. */
   listener(broker: number | undefined, next: FrameListener): FrameListener {
-    const feed = new ConnectionFeed(this.#historyOf(broker ?? UNKNOWN_BROKER))
+    const history = this.#historyOf(broker ?? UNKNOWN_BROKER)
+    const feed = new ConnectionFeed(history)
+    const record = (peer: Peer, add: () => void): void => {
+      try {
+        add()
+      } catch {
+        // The history expects valid messages, but a broker under development can send any bytes.
+        history.truncated(peer)
+      }
+    }
     return {
       ...next,
       requested: (peer, frame, length) => {
-        feed.requested(peer, frame, length ?? frame.length)
+        record(peer, () => feed.requested(peer, frame, length ?? frame.length))
         next.requested(peer, frame, length)
       },
       responded: (peer, pieces, length) => {
-        feed.responded(peer, Buffer.concat(pieces).subarray(SIZE_BYTES), length)
+        record(peer, () => feed.responded(peer, Buffer.concat(pieces).subarray(SIZE_BYTES), length))
         next.responded(peer, pieces, length)
       },
       closed: (peer) => {
@@ -71,7 +80,7 @@ export class FrameFeed {
   }
 }
 
-/** Ignores the frames that it cannot decode. The capture explains those. */
+/** Ignores unknown APIs and versions. The capture explains those. */
 class ConnectionFeed {
   /** By correlation id. */
   readonly #pending = new Map<number, PendingRequest>()
@@ -118,14 +127,9 @@ function contextOf(peer: Peer, bytes: Buffer): RequestContext | undefined {
   const [apiKey, apiVersion] = [bytes.readInt16BE(0), bytes.readInt16BE(2)]
   const api = apis.get(apiKey)
   if (api === undefined || !hasVersion(api.request, apiVersion)) return undefined
-  try {
-    const header = decode(RequestHeader, requestHeaderVersion(apiKey, apiVersion), bytes).value
-    const { correlationId, clientId } = header
-    // Only the broker knows the principal.
-    const client = { ...peer, peer, clientId, principal: '' }
-    return { ...client, apiKey, apiVersion, correlationId, apis: [], throttleTimeMs: 0 }
-  } catch (error) {
-    if (error instanceof DecodeError) return undefined
-    throw error
-  }
+  const header = decode(RequestHeader, requestHeaderVersion(apiKey, apiVersion), bytes).value
+  const { correlationId, clientId } = header
+  // Only the broker knows the principal.
+  const client = { ...peer, peer, clientId, principal: '' }
+  return { ...client, apiKey, apiVersion, correlationId, apis: [], throttleTimeMs: 0 }
 }

@@ -12,6 +12,7 @@ import {
   SERIES_GAP_MS,
 } from '../../../../src/tools/diagnostics/history/failures.ts'
 import { DEFAULT_TRACKING } from '../../../../src/tools/diagnostics/history/fetch-tracker.ts'
+import { MemberHistories } from '../../../../src/tools/diagnostics/history/member-history.ts'
 import { newPeer } from '../../../support/broker/data-plane-fixture.ts'
 
 const failuresOf = (apiKey: ApiKey, request: object, response: object) =>
@@ -102,4 +103,12 @@ t.test('a session that continues after OFFSET_OUT_OF_RANGE has a run again', asy
   t.equal(fetches.position('t', 0)!.runs.length, 0)
   fetch(1, [])
   t.equal(fetches.position('t', 0)!.runs[0]?.from, 3)
+})
+
+t.test('the heartbeat of a member whose join was not recorded is ignored', async (t) => {
+  const members = new MemberHistories()
+  const connection = new ConnectionHistory(1, newPeer(), 0)
+  connection.lastApiKey = ApiKey.Heartbeat
+  members.add(connection, { groupId: 'connect', memberId: 'worker' }, {})
+  t.strictSame([members.all, connection.groupIds.size], [[], 0])
 })

@@ -1,10 +1,13 @@
 import { type Consumer, Kafka, logLevel } from 'kafkajs'
 import { type Test, t } from '#tap'
+import { ApiKey } from '../../../../../src/protocol/api-keys.ts'
 import type { BrokerDiagnosis } from '../../../../../src/tools/console/clients/routes.ts'
 import { assertMatch } from '../../../../support/assert-match.ts'
 import { safeDisconnect } from '../../../../support/clients/kafkajs.ts'
 import { startBroker, startCluster } from '../../../../support/full-waits.ts'
+import { joinBody } from '../../../../support/requests/group-requests.ts'
 import { until } from '../../../../support/until.ts'
+import { Client } from '../../diagnostics/scripted-client.ts'
 
 /** Exceeds the time after which a sentence mentions that a consumer has not fetched. */
 const PAUSE_MS = 4000
@@ -139,4 +142,28 @@ t.test('names a similar topic in which another group has offsets', async (t) => 
     ),
   )
   assertMatch(t, (await diagnosisOf(broker)).problems, [{ rule: 'misspelled-topic' }])
+})
+
+t.test('a member that is silent after a restart is a note until it reconnects', async (t) => {
+  const broker = await startBroker({ controlPort: 0, seed: { topics: { a: {} } } })
+  t.teardown(() => broker.close())
+  const timeouts = { sessionTimeoutMs: 60_000, rebalanceTimeoutMs: 60_000 }
+  await new Client(broker, 'g').join(timeouts)
+  const { memberId } = (await broker.group('g').describe()).members[0]!
+  await broker.restart()
+  const second = new Client(broker, 'g')
+  const secondId = await until(
+    async () => (await second.send(ApiKey.JoinGroup, 4, joinBody('g', timeouts))).memberId,
+  )
+  const joining = second.send(
+    ApiKey.JoinGroup,
+    4,
+    joinBody('g', { ...timeouts, memberId: secondId }),
+  )
+  const isAbsent = async () =>
+    (await diagnosisOf(broker)).notes.some(({ rule }) => rule === 'absent-member')
+  await until(isAbsent, 'the note', 14_000)
+  t.strictSame((await diagnosisOf(broker)).problems, [])
+  await Promise.all([joining, new Client(broker, 'g').join({ ...timeouts, memberId })])
+  t.notOk(await isAbsent())
 })
