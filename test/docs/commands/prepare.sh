@@ -89,6 +89,17 @@ registry_broker() {
   samsa schemas register orders-key id.avsc
 }
 
+# Creates a repository whose schemas have changed since origin/main.
+pull_request() {
+  mkdir -p schemas
+  cp order.avsc schemas
+  git init --quiet
+  git add schemas
+  git -c user.name=test -c user.email=test@example.com commit --quiet --message schemas
+  git update-ref refs/remotes/origin/main HEAD
+  cp order2.avsc schemas/order.avsc
+}
+
 start_node() {
   serve . "echo \$BASHPID > node$1.pid; exec samsa start --config node$1.properties --cluster-id $CLUSTER"
 }
@@ -230,6 +241,7 @@ prepare_state() {
       ;;
     'samsa brokers remove 1') samsa cluster stop 1 --control 9644 ;;
     'samsa wait leader'*'--not 1') samsa cluster stop 1 ;;
+    'samsa schemas check --against'*) pull_request ;;
     'samsa schemas register'*money:1*)
       samsa schemas register money protos/money.proto
       curl -fsS -X PUT localhost:8081/config/orders-value --json '{"compatibility": "NONE"}'
