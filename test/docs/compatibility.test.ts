@@ -59,7 +59,8 @@ t.test('docs/reference/cli.md covers every command and option, with valid exampl
   for (const words of examples) {
     const invocation = await parseCommandLine(words)
     if (invocation.kind !== 'client' || /--(control|bootstrap)/.test(words.join(' '))) continue
-    if (STANDALONE_COMMANDS.includes(words[0]!)) continue
+    // A check against git needs no broker, and `commands.full.test.ts` runs it.
+    if (STANDALONE_COMMANDS.includes(words[0]!) || words.includes('--against')) continue
     const run = runCommand(words[0]!, words.slice(1), environment)
     if (words[0] === 'status') await t.resolves(run)
     // The command connects only after its arguments are validated.
