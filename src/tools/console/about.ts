@@ -4,7 +4,7 @@ import type { ClusterFault } from './cluster/faults.ts'
 import type { ConsoleContext } from './context.ts'
 
 /** An optional feature that is available only for samsa brokers. */
-export type Capability = 'controls' | 'logFiles'
+export type Capability = 'controls' | 'logFiles' | 'certificate'
 
 export interface About {
   readonly version: string
@@ -32,6 +32,7 @@ export function aboutRoutes(): readonly Route<ConsoleContext>[] {
           has: [
             ...(context.hasControls ? (['controls'] as const) : []),
             ...(context.logFiles ? (['logFiles'] as const) : []),
+            ...(context.hasCertificate ? (['certificate'] as const) : []),
           ],
           brokerIds: context.local?.brokers.map(({ nodeId }) => nodeId) ?? [],
           faults: context.clusterFaults?.() ?? [],

@@ -40,14 +40,23 @@ function wordTest(word: string, acls: readonly AclRow[]): (acl: AclRow) => boole
   }
   const hasPrefix = ({ patternType, resourceName }: AclRow): boolean =>
     patternType === 'PREFIXED' && word.startsWith(resourceName.toLowerCase())
+  // A whole name does not select the longer names that contain it.
+  const isName = acls.some((acl) => namesOf(acl).includes(word))
+  const matches = (name: string): boolean => (isName ? name === word : name.includes(word))
   // A wildcard applies to a word unless the rules use that word only in the other role.
-  const isPrincipal = acls.some(({ principal }) => principal.toLowerCase().includes(word))
-  const isResource = acls.some(
-    (acl) => hasPrefix(acl) || acl.resourceName.toLowerCase().includes(word),
-  )
+  const isPrincipal = acls.some((acl) => principalNames(acl).some(matches))
+  const isResource = acls.some((acl) => hasPrefix(acl) || matches(acl.resourceName.toLowerCase()))
   return (acl) =>
-    contains(acl) ||
+    (isName ? namesOf(acl).includes(word) : contains(acl)) ||
     hasPrefix(acl) ||
     (acl.principal === 'User:*' && (isPrincipal || !isResource)) ||
     (acl.resourceName === '*' && (isResource || !isPrincipal))
 }
+
+/** Returns the principal with and without its type, in lower case. */
+function principalNames({ principal }: AclRow): string[] {
+  const name = principal.toLowerCase()
+  return [name, name.slice(name.indexOf(':') + 1)]
+}
+
+const namesOf = (acl: AclRow): string[] => [...principalNames(acl), acl.resourceName.toLowerCase()]

@@ -33,6 +33,8 @@ export interface ConsoleContext {
   readonly nowMs: () => number
   /** Whether the same server also serves the control API (faults, clock, resets). */
   readonly hasControls: boolean
+  /** Whether samsa has generated the brokers' certificate, which a fault can replace. */
+  readonly hasCertificate?: boolean
   /** Returns whether an active fault has fired for this API. */
   readonly hasFault?: HasFault
   readonly clusterFaults?: () => readonly ClusterFault[]

@@ -1,4 +1,5 @@
 import { ErrorCode, errorName, KafkaError } from '../../protocol/errors.ts'
+import { Admin } from '../admin/admin.ts'
 import { sessionIn } from '../capture/explain/story/session-in.ts'
 import type { HasFault } from '../diagnostics/diagnosis/evidence/evidence.ts'
 import { entriesOf, isInjected } from '../diagnostics/diagnosis/evidence/injected.ts'
@@ -27,14 +28,15 @@ function consoleContext(context: ControlContext): ConsoleContext {
   const local = new LocalCluster(context)
   const histories = () => context.nodes.map(({ history }) => history)
   return {
-    brokers: context.running,
-    admin: context.admin,
+    brokers: context.working,
+    admin: new Admin(context.working),
     bootstrapServers: () => context.broker.bootstrapServers,
     nowMs: context.nowMs,
     schemas: context.schemas,
     bindings: context.bindings,
     local,
     hasControls: true,
+    hasCertificate: context.broker.authority !== undefined,
     hasFault: activeFaultTest(context),
     clusterFaults: () => [
       ...(clusterParts ? clusterFaults(clusterParts) : remoteFaults(local)),
@@ -57,12 +59,14 @@ function consoleContext(context: ControlContext): ConsoleContext {
       return node && sessionIn(node.running.services, id)
     },
     histories,
-    localEvidence: () => localEvidence(context.running(), context.deliveries, histories()),
+    localEvidence: () => localEvidence(context.working(), context.deliveries, histories()),
     journal: context.journal,
     startJournal: context.record,
     shareRecords: (groupId, query) => context.broker.shareGroup(groupId).records(query),
     findBroker: async (wanted) => {
-      const node = running().find(({ nodeId }) => wanted === undefined || nodeId === wanted)
+      const node = running().find(({ nodeId, failure }) =>
+        wanted === undefined ? failure === undefined : nodeId === wanted,
+      )
       if (node !== undefined) return { nodeId: node.nodeId, client: node.running.client }
       throw new KafkaError(ErrorCode.BROKER_NOT_AVAILABLE, 'The broker is not running')
     },

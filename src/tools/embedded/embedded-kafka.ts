@@ -765,6 +765,7 @@ export abstract class EmbeddedKafka implements RunningBrokers {
         undo: () => this.content.undo(),
         restore: (snapshot) => this.content.restore(snapshot),
         topicsWithOwnRecords: () => this.content.topicsWithOwnRecords(),
+        baselineNames: () => this.content.baselineNames(),
       },
       isForTests: instruments.isForTests,
       listings: this.#listings,
@@ -776,6 +777,7 @@ export abstract class EmbeddedKafka implements RunningBrokers {
       journal: instruments.journal,
       report: () => this.reporter.report(),
       running,
+      working: () => parts.working,
       admin: new Admin(running),
       commands: new CommandRequests({
         ...instruments,

@@ -34,6 +34,8 @@ const REJECTIONS: Readonly<Record<HttpRefusal, HttpError>> = {
 /** The limits on the JSON values of a body. One with records is parsed in slices. */
 const MAX_BODY_VALUES = 100_000
 const MAX_RECORDS_BODY_VALUES = 2_000_000
+const LOG_HINT =
+  'The stack trace is in the log: the output of the process, or log in the data directory of samsa up.'
 const IDENTITY = 'identity'
 const CHARSET = /;\s*charset\s*=\s*"?([^\s";]+)/i
 /** ASCII is a subset of UTF-8. */
@@ -144,9 +146,9 @@ export class Router<C> implements HttpHandler {
     const known = asHttpError(error) ?? this.options.failureOf?.(error)
     if (known !== undefined) return this.#withCommonHeaders(errorResponse(known))
     this.options.logger.error({ err: error }, 'Unexpected error while handling an HTTP request')
-    return this.#withCommonHeaders(
-      errorResponse(new HttpError(500, 'INTERNAL_ERROR', 'internal server error')),
-    )
+    const cause = error instanceof Error ? error.message : String(error)
+    const message = `Unexpected error in samsa: ${cause}\n${LOG_HINT}`
+    return this.#withCommonHeaders(errorResponse(new HttpError(500, 'INTERNAL_ERROR', message)))
   }
 
   #withCommonHeaders(response: HttpResponse): HttpResponse {

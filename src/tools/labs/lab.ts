@@ -28,6 +28,8 @@ export interface Lab extends LabHeading {
   readonly settings: readonly Setting[]
   /** The topics that the diagram shows. The steps create them. */
   readonly topics: readonly string[]
+  /** An API that the lab teaches, so that the playground shows its routine requests too. */
+  readonly shownApi?: string
   /** Further reading in Kafka's documentation. */
   readonly links: readonly Link[]
   /** Cluster options. The default is one broker. */

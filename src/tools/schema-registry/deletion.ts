@@ -1,6 +1,6 @@
 import type { SubjectSchema } from './model.ts'
 import { requireWritable } from './registration.ts'
-import { registryError } from './registry-error.ts'
+import { ReferencedSchemaError, registryError } from './registry-error.ts'
 import {
   configRecord,
   deletedSubject,
@@ -94,8 +94,7 @@ function requireUnreferenced(state: SchemaState, schemas: readonly SubjectSchema
   for (const { subject, version } of schemas) {
     for (const referrer of state.referrers(subject, version)) {
       if (referrer.deleted || schemas.includes(referrer)) continue
-      const key = `{magic=1,keytype=SCHEMA,subject=${subject},version=${version}}`
-      throw registryError('REFERENCE_EXISTS', `One or more references exist to the schema ${key}.`)
+      throw new ReferencedSchemaError({ subject, version }, referrer)
     }
   }
 }

@@ -86,3 +86,21 @@ export async function ifReadable<T>(lookup: Promise<T>): Promise<T | undefined> 
 /** Clients and their tests recognize this error by its first two words. */
 export const invalidSchema = (reason: string): RegistryError =>
   registryError('INVALID_SCHEMA', `Invalid schema: ${reason}`)
+
+interface VersionName {
+  readonly subject: string
+  readonly version: number
+}
+
+/** A deletion that a reference prevents. Its message is Confluent's. */
+export class ReferencedSchemaError extends RegistryError {
+  /** The cause and the remedy, for a user. */
+  readonly explanation: string
+
+  constructor({ subject, version }: VersionName, referrer: VersionName) {
+    const [status, errorCode] = REGISTRY_ERRORS.REFERENCE_EXISTS
+    const key = `{magic=1,keytype=SCHEMA,subject=${subject},version=${version}}`
+    super(status, errorCode, `One or more references exist to the schema ${key}.`)
+    this.explanation = `Version ${referrer.version} of ${referrer.subject} references version ${version} of ${subject}. Delete that referencing version first.`
+  }
+}

@@ -188,7 +188,14 @@ export const ACTIONS: Readonly<Record<string, Action>> = {
   },
   'POST /console/api/transactions/fence': {
     path: 'transactions',
-    setUp: ({ t, broker }) => openTransaction(t, kafkaOf(broker, 'a'), 'first'),
+    prepare: async ({ t, broker }) => {
+      await (await openTransaction(t, kafkaOf(broker, 'a'), 'first')).transaction.commit()
+      return async () => {
+        await openTransaction(t, kafkaOf(broker, 'b'), 'first')
+        return async () =>
+          (await control({ broker }, 'GET', '/console/api/transactions')).transactions
+      }
+    },
     open: dialog('Fence: first'),
   },
   'POST /console/api/schemas/{subject}/register': {
@@ -250,7 +257,7 @@ export const ACTIONS: Readonly<Record<string, Action>> = {
   'POST /network/heal': { ...brokers, open: oneClick('Heal the network') },
 }
 
-/** The routes that take a body, but change nothing. */
+/** The routes that take a body, but change no data. */
 export const QUERIES: readonly string[] = [
   'bytes',
   'exchanges/open',
@@ -266,4 +273,5 @@ export const QUERIES: readonly string[] = [
   'topics/{topic}/latest-values',
   'topics/{topic}/messages',
   'topics/{topic}/record-states',
+  'writes/{writeId}/stop',
 ].map((path) => `POST /console/api/${path}`)

@@ -1,17 +1,18 @@
 // @tools chromium
 // @weight 2
-// @timeout 900
+// @timeout 1800
 
-// Runs every action with a lost response, and with a target that changes under its dialog.
+// Runs every action with a lost response, with a double click after a flood of records, with an early close, and with a target that changes under its dialog.
 
 import { readdirSync, readFileSync } from 'node:fs'
-import type { Locator, Request } from 'playwright-core'
+import type { Locator, Page, Request } from 'playwright-core'
 import { type Test, t } from '#tap'
 import { startBroker, startCluster } from '../../../src/index.ts'
 import { consoleRoutes } from '../../../src/tools/console/server/console-handler.ts'
 import type { ProblemMonitor } from '../../../src/tools/diagnostics/diagnosis/report/monitor.ts'
 import { controlRoutes } from '../../../src/tools/embedded/control/control-handler.ts'
 import { withPrefix } from '../../../src/tools/http/route.ts'
+import { until } from '../../support/until.ts'
 import { ACTIONS, type Action, QUERIES } from './actions.ts'
 import { closeBrowser, newPage } from './browser.ts'
 import { load, rendered, SEED } from './scene.ts'
@@ -60,7 +61,7 @@ async function start(t: Test, { path, needsCluster, setUp, prepare, open }: Acti
   await setUp?.({ t, page, broker })
   const change = await prepare?.({ t, page, broker })
   await load(page, broker.controlUrl!, path)
-  return { page, change, send: await open(page) }
+  return { broker, page, change, send: await open(page) }
 }
 
 const isShown = (text: Locator): Promise<boolean> =>
@@ -71,6 +72,75 @@ const isShown = (text: Locator): Promise<boolean> =>
       () => true,
       () => false,
     )
+
+/** Holds the requests of an action until `release` is called. */
+async function hold(page: Page, isAction: (request: Request) => boolean) {
+  const { promise: released, resolve: release } = Promise.withResolvers<void>()
+  const requests: Request[] = []
+  await page.route('**/*', async (each) => {
+    if (isAction(each.request())) {
+      requests.push(each.request())
+      await released
+    }
+    await each.fallback()
+  })
+  return { requests, release }
+}
+
+async function floodAndClickTwice(
+  t: Test,
+  action: Action,
+  isAction: (request: Request) => boolean,
+) {
+  const { broker, page, send } = await start(t, action)
+  if (!action.needsCluster) {
+    const dialogs = await page.getByRole('dialog').count()
+    await broker
+      .topic('orders')
+      .produce(...Array.from({ length: 3000 }, () => ({ value: 'flood' })))
+    await page.waitForResponse(/api\/about/)
+    await rendered(page)
+    t.equal(await page.getByRole('dialog').count(), dialogs, 'a flood closes no dialog')
+  }
+  const { requests, release } = await hold(page, isAction)
+  await send.dblclick()
+  await until(() => requests.length > 0)
+  await rendered(page)
+  t.equal(requests.length, 1, 'while it runs')
+  release()
+  await (await requests[0]!.response())!.finished()
+  await rendered(page)
+  await page.locator('[aria-busy="true"]').waitFor({ state: 'detached' })
+  const changes: string[] = []
+  page.on('request', (each) => {
+    const name = nameOf({ method: each.method(), path: new URL(each.url()).pathname })
+    if (Object.keys(ACTIONS).some((route) => patternOf(route).test(name))) changes.push(name)
+  })
+  await page.mouse.down({ clickCount: 2 })
+  await page.mouse.up({ clickCount: 2 })
+  await rendered(page)
+  t.strictSame(changes, [], 'after it has ended')
+}
+
+async function closeMidway(t: Test, action: Action, isAction: (request: Request) => boolean) {
+  const { page, send } = await start(t, action)
+  const { requests, release } = await hold(page, isAction)
+  await send.click()
+  await until(() => requests.length > 0)
+  if (await page.getByRole('dialog').isVisible()) await page.keyboard.press('Escape')
+  else await page.getByRole('link', { name: 'Reference', exact: true }).click()
+  const notice = page.locator('.notice')
+  await notice.getByText('Waiting for the result').waitFor()
+  release()
+  await notice.getByText('Waiting for the result').waitFor({ state: 'detached' })
+  t.match(
+    await notice.textContent(),
+    /has completed|was stopped|Resent \d|Produced \d|Nothing to undo/,
+  )
+  t.equal(requests.length, 1)
+  await notice.getByRole('button', { name: 'Dismiss' }).click()
+  await notice.waitFor({ state: 'detached' })
+}
 
 for (const [route, action] of Object.entries(ACTIONS)) {
   const isAction = (request: Request): boolean =>
@@ -89,6 +159,10 @@ for (const [route, action] of Object.entries(ACTIONS)) {
       await send.click()
       t.ok(await isShown(page.getByRole('alert').filter({ hasText: /may have/ })))
     })
+    await t.test('runs once after a double click', (t) => floodAndClickTwice(t, action, isAction))
+    await t.test('reports its result after the user has closed it', (t) =>
+      closeMidway(t, action, isAction),
+    )
     if (action.prepare === undefined) return
     for (const isPolling of [true, false]) {
       await t.test(

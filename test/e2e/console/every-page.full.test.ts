@@ -2,8 +2,8 @@
 // @weight 2
 // @timeout 1800
 
-// Opens every page with delayed responses, with failed ones, and with a broker down. The pages come from the
-// navigation, the first link of each list, and the tabs, so a new one is covered.
+// Opens every page with delayed responses, with failed ones, and with a broker failed or down. The pages come
+// from the navigation, the first link of each list, and the tabs, so a new one is covered.
 
 import type { Page, Request } from 'playwright-core'
 import { t } from '#tap'
@@ -155,6 +155,31 @@ for (const mode of ['delay', 'fail'] as const) {
     },
   )
 }
+
+t.test('every page works with a failed broker, which can be restarted', async (t) => {
+  const coordinator = cluster.leaderOf('__consumer_offsets')!
+  const failing = cluster.brokers.find(
+    ({ nodeId }) => nodeId !== coordinator.nodeId && nodeId !== 0,
+  )!
+  const probe = await cluster.createTopic('probe', { partitions: 1, replicas: 3 })
+  const fault = cluster.faults.diskFull({ broker: failing.nodeId })
+  const produced = probe.produce({ value: 'a' }).catch(() => {})
+  await until(() => failing.state === 'failed')
+  await produced
+  for (const { path } of views) {
+    await open(path)
+    t.match(await page.locator('header.bar').textContent(), /Broker \d has failed/, path)
+    t.strictSame(await page.locator('main .problem[role="alert"]').allInnerTexts(), [], path)
+    await screenshot(page, `failed-${path.replace(/\W/g, '-')}`, [1280])
+  }
+  await fault.stop()
+  await open('faults/brokers')
+  await page.getByRole('button', { name: `Restart: broker ${failing.nodeId}` }).click()
+  await page.getByRole('dialog').getByRole('button', { name: 'Restart' }).click()
+  await page.getByRole('dialog').waitFor({ state: 'detached' })
+  t.equal(failing.state, 'running')
+  await cluster.waitForInSync()
+})
 
 t.test('no page shows unavailable data as absent, or a bare error code', async (t) => {
   await cluster.leaderOf('__consumer_offsets')!.stop()

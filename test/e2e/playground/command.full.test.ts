@@ -25,7 +25,7 @@ const originOf = (command: Samsa): Promise<string> =>
   until(() => /http:\/\/[\w.]+:\d+/.exec(command.stdout)?.[0], 'a URL')
 
 t.test('--output writes a small site with its licences, which runs in Firefox', async (t) => {
-  const directory = t.testdir({ profile: {} })
+  const directory = t.testdir({ profile: {}, lab: {} })
   const { stdout } = await samsa(t, directory, 'playground', '--output', 'site')
   const read = (name: string) => readFileSync(join(directory, 'site', name))
   const bytes = readdirSync(join(directory, 'site')).reduce(
@@ -41,6 +41,13 @@ t.test('--output writes a small site with its licences, which runs in Firefox', 
 
   const consumed = '//main[.//*[@data-broker] and .//small[starts-with(., "Received orders-")]]'
   t.match(await textInFirefox(join(directory, 'profile'), stdout.trim(), consumed), /ISR 3 of 3/)
+  const steps = [1, 2].map((step) => `//button[normalize-space() = "Run step ${step}"]`)
+  const lab = `${stdout.trim()}#/lab/long-polling`
+  const summary = '//article[@data-status = "passed"]/section[@class = "takeaway"]'
+  t.match(
+    await textInFirefox(join(directory, 'lab'), lab, summary, steps),
+    /A broker holds a Fetch/,
+  )
 })
 
 t.test('samsa playground serves the site', async (t) => {

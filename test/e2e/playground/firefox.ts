@@ -30,8 +30,15 @@ const PREFERENCES = {
 /**
  * Opens a page in headless Firefox, and returns the text of an element once it appears. Playwright drives only its
  * own build, so this uses Firefox's Marionette protocol: JSON messages, each after its length and a colon.
+ *
+ * @param clicks the XPaths of the elements to click first
  */
-export async function textInFirefox(profile: string, url: string, xpath: string): Promise<string> {
+export async function textInFirefox(
+  profile: string,
+  url: string,
+  xpath: string,
+  clicks: readonly string[] = [],
+): Promise<string> {
   const lines = Object.entries(PREFERENCES).map(
     ([name, value]) => `user_pref("${name}", ${JSON.stringify(value)});\n`,
   )
@@ -59,8 +66,11 @@ export async function textInFirefox(profile: string, url: string, xpath: string)
     const send = await marionette(port())
     await send('NewSession', { timeouts: { implicit: TIMEOUT_MS } })
     await send('Navigate', { url })
-    const element = await send<object>('FindElement', { using: 'xpath', value: xpath })
-    return await send<string>('GetElementText', { id: Object.values(element)[0] })
+    const find = async (value: string) => ({
+      id: Object.values(await send<object>('FindElement', { using: 'xpath', value }))[0],
+    })
+    for (const each of clicks) await send('ElementClick', await find(each))
+    return await send<string>('GetElementText', await find(xpath))
   } finally {
     process.kill(-firefox.pid!, 'SIGKILL')
     await exited

@@ -6,7 +6,7 @@
 
 import { t } from '#tap'
 import { until } from '../../support/until.ts'
-import { closeBrowser } from '../console/browser.ts'
+import { closeBrowser, screenshot } from '../console/browser.ts'
 import { buildSite, finishLab, openSite, press, textOf } from './site.ts'
 
 t.after(closeBrowser)
@@ -49,3 +49,25 @@ t.test("a lab's clock stops again after a visit to a page of the console", async
   await page.getByRole('link', { name: 'Diagram', exact: true }).click()
   await page.getByRole('button', { name: 'Play' }).waitFor()
 })
+
+t.test(
+  'a lab shows the routine request that it teaches, and retains its predictions',
+  async (t) => {
+    const page = await openSite(t, `${url}#/lab/long-polling`)
+    await page.getByRole('radio').first().check()
+    await press(page, 'Run step 1')
+    await page.getByRole('button', { name: 'Run step 2' }).waitFor()
+    t.match(await textOf(page.locator('.caption')), /pager fetches/)
+    await page.getByRole('tab', { name: 'Requests' }).click()
+    await page
+      .locator('.dg-activity')
+      .getByText(/pager fetches/)
+      .first()
+      .waitFor()
+    await screenshot(page, 'long-polling', [1280])
+    await page.getByRole('link', { name: 'Sandbox' }).click()
+    await page.locator('.control-card').first().waitFor()
+    await page.goBack()
+    await page.getByText('Your prediction').waitFor()
+  },
+)

@@ -1,5 +1,6 @@
 import type { Capture } from '../../capture/capture.ts'
 import type { CaptureGap, Evictions, Exchange } from '../../capture/exchange.ts'
+import { describeObserved } from '../../capture/explain/story/story.ts'
 import { exchangeMatcher, FilterError } from '../../capture/filter.ts'
 import { OpenedFiles } from '../../capture/opened-files.ts'
 import { pcapngOf } from '../../capture/pcap/write.ts'
@@ -197,10 +198,11 @@ async function exchangeDetail(
   capture = context.recording.capture,
 ): Promise<ExchangeDetail> {
   await names.learn([exchange], context.brokers)
-  const detail = detailOf(
-    exchange,
-    names.background(capture.exchanges, sessionOf(context, capture)),
-  )
+  const background = names.background(capture.exchanges, sessionOf(context, capture))
+  const detail = detailOf(exchange, background)
+  // A file does not record whether an error was injected, so its usual causes may not apply.
+  if (capture !== context.recording.capture)
+    return { ...detail, story: describeObserved(exchange, background) }
   const entry = context.journal
     ?.entries({ connection: exchange.connection.id })
     .findLast(({ correlationId }) => correlationId === exchange.correlationId)

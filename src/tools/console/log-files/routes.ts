@@ -5,12 +5,17 @@ import { integer, text } from '../../http/schema.ts'
 import type { ConsoleContext } from '../context.ts'
 import { batchDetail, batchPage, positionBefore } from './batches.ts'
 import { fileSections } from './file-sections.ts'
-import { logDetail } from './log-detail.ts'
+import { type LogDetail, logDetail, type SegmentView } from './log-detail.ts'
 import { directoryViews, type LogLocation, locateLog } from './log-files.ts'
+import { SegmentRevisions } from './segment-revisions.ts'
 
 /** Maximum number of logs of each directory in a response. */
 const MAX_LOGS = 1000
 const LOG = '/log-files/{node}/{log}'
+
+export interface RevisedLogDetail extends LogDetail {
+  readonly segments: readonly (SegmentView & { readonly revision: number })[]
+}
 
 export const logFilesRoutes = (): readonly Route<ConsoleContext>[] => [
   route({
@@ -28,31 +33,7 @@ export const logFilesRoutes = (): readonly Route<ConsoleContext>[] => [
       return { directories }
     },
   }),
-  route({
-    method: 'GET',
-    path: LOG,
-    handle: ({ context, params }) => logDetail(placeFor(context, params), context.nowMs()),
-  }),
-  // Lists the batches of a segment, starting at a position or an offset.
-  route({
-    method: 'GET',
-    path: `${LOG}/segments/{segment}`,
-    query: { from: integer(undefined, 0), offset: integer(undefined, 0) },
-    handle: ({ context, params, query: { from = 0, offset } }) => {
-      const place = placeFor(context, params)
-      const segment = Number(params.segment)
-      const position = offset === undefined ? from : positionBefore(place, segment, offset)
-      return found(() => batchPage(place, segment, position))
-    },
-  }),
-  route({
-    method: 'GET',
-    path: `${LOG}/segments/{segment}/{position}`,
-    handle: ({ context, params }) => {
-      const place = placeFor(context, params)
-      return found(() => batchDetail(place, Number(params.segment), Number(params.position)))
-    },
-  }),
+  ...segmentRoutes(new SegmentRevisions()),
   route({
     method: 'GET',
     path: `${LOG}/file`,
@@ -65,6 +46,60 @@ export const logFilesRoutes = (): readonly Route<ConsoleContext>[] => [
     },
   }),
 ]
+
+function segmentRoutes(revisions: SegmentRevisions): readonly Route<ConsoleContext>[] {
+  const revision = integer('The revision of the segment that the page shows.')
+  /** @throws HttpError 404 if the segment has been rewritten */
+  const requireRevision = (
+    place: LogLocation,
+    segment: number,
+    shown: number | undefined,
+  ): void => {
+    if (shown === undefined || shown === revisions.of(place, segment)) return
+    throw notFound(
+      'The segment has been compacted, truncated or deleted. The page will read it again.',
+    )
+  }
+  return [
+    route({
+      method: 'GET',
+      path: LOG,
+      handle: ({ context, params }): RevisedLogDetail => {
+        const place = placeFor(context, params)
+        const detail = logDetail(place, context.nowMs())
+        const segments = detail.segments.map((each) => ({
+          ...each,
+          revision: revisions.of(place, each.baseOffset),
+        }))
+        return { ...detail, segments }
+      },
+    }),
+    // Lists the batches of a segment, starting at a position or an offset.
+    route({
+      method: 'GET',
+      path: `${LOG}/segments/{segment}`,
+      query: { from: integer(undefined, 0), offset: integer(undefined, 0), revision },
+      handle: ({ context, params, query: { from = 0, offset, revision } }) => {
+        const place = placeFor(context, params)
+        const segment = Number(params.segment)
+        requireRevision(place, segment, revision)
+        const position = offset === undefined ? from : positionBefore(place, segment, offset)
+        return found(() => batchPage(place, segment, position))
+      },
+    }),
+    route({
+      method: 'GET',
+      path: `${LOG}/segments/{segment}/{position}`,
+      query: { revision },
+      handle: ({ context, params, query }) => {
+        const place = placeFor(context, params)
+        const segment = Number(params.segment)
+        requireRevision(place, segment, query.revision)
+        return found(() => batchDetail(place, segment, Number(params.position)))
+      },
+    }),
+  ]
+}
 
 /** @throws HttpError 404 */
 function placeFor(context: ConsoleContext, params: Readonly<Record<string, string>>): LogLocation {

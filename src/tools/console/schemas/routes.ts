@@ -11,7 +11,7 @@ import {
   type SubjectSchema,
 } from '../../schema-registry/model.ts'
 import type { SchemaRegistry } from '../../schema-registry/registry.ts'
-import { RegistryError } from '../../schema-registry/registry-error.ts'
+import { ReferencedSchemaError, RegistryError } from '../../schema-registry/registry-error.ts'
 import { registerReviewed } from '../../schema-registry/review.ts'
 import type { ConsoleContext } from '../context.ts'
 import { targetChanged } from '../target.ts'
@@ -198,7 +198,8 @@ async function withRegistry<T>(
     return await operation(await schemas())
   } catch (error) {
     if (!(error instanceof RegistryError)) throw error
-    const { status, errorCode, message } = error
+    const { status, errorCode } = error
+    const message = error instanceof ReferencedSchemaError ? error.explanation : error.message
     throw new HttpError(status, `${errorCode}`, message, undefined, { cause: error })
   }
 }

@@ -3,12 +3,7 @@
 import { systemClock } from '../../../env/time/clock.ts'
 import { yieldToEventLoop } from '../../../env/time/scheduler.ts'
 import { KafkaError } from '../../../protocol/errors.ts'
-import {
-  knownTopic,
-  noLeaderError,
-  requireTopicId,
-  TopicGoneError,
-} from '../../cluster-client/metadata.ts'
+import { knownTopic, requireTopicId, TopicGoneError } from '../../cluster-client/metadata.ts'
 import { HttpError } from '../../http/http-error.ts'
 import { decodedRows } from '../../record-io/display/decoded-rows.ts'
 import { MAX_PREVIEW_BYTES, type MessagePage, messagePage } from '../topics/message-page.ts'
@@ -142,14 +137,13 @@ async function readPage(
   )
   const { before, after, starts, untested, warnings = [] } = page
   const available = partitions.filter((each) => each in starts)
-  const offline = partitions.filter((each) => !(each in starts))
   const unfinished = available.filter((each) => before[each]! > starts[each]!)
   return {
     topic,
     rows: await decodedRows(context, topic, page.rows, MAX_PREVIEW_BYTES),
     scanned: available.reduce((sum, each) => sum + after[each]! - before[each]!, 0),
     next: unfinished.length === 0 ? [] : [{ ...cursor, partitions: unfinished, offsets: before }],
-    failures: [...offline.map((each) => noLeaderError(topic, each).message), ...warnings],
+    failures: warnings,
     ...(untested && { untested }),
     lookups: query.mismatches.lookups,
     mismatch: query.mismatches.notices[0],

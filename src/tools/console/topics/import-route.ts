@@ -39,13 +39,18 @@ import { TopicSerializers } from '../../record-io/schemas/topic-serializers.ts'
 import { objectAt } from '../../record-io/values/record-seed.ts'
 import { refuseExpiries } from '../../record-io/write/expiry.ts'
 import { importCommand } from '../../record-io/write/import-command.ts'
-import { type PreviewRecord, previewOf } from '../../record-io/write/import-preview.ts'
+import {
+  type PreviewRecord,
+  previewDecoder,
+  previewOf,
+} from '../../record-io/write/import-preview.ts'
 import { describeTarget, RecordImport } from '../../record-io/write/record-import.ts'
 import type { ProducedBatch } from '../../record-io/write/topic-writer.ts'
 import { settleToken } from '../../record-io/write/unconfirmed-rows.ts'
 import type { SerializerAdvice } from '../../record-io/write/validation-advice.ts'
 import { RegistryError } from '../../schema-registry/registry-error.ts'
 import type { ConsoleContext } from '../context.ts'
+import { RunningWrite, type RunningWrites } from './running-writes.ts'
 import { resolverOf } from './schema-routes.ts'
 
 const FILE_LIMITS = { ...UPLOAD_LIMITS, fileBytes: 256 * MIB }
@@ -97,7 +102,7 @@ export interface ImportResult {
   readonly warnings: readonly string[]
 }
 
-export const importRoutes = (): readonly Route<ConsoleContext>[] => [
+export const importRoutes = (writes: RunningWrites): readonly Route<ConsoleContext>[] => [
   route({
     method: 'POST',
     path: '/topics/{topic}/import',
@@ -116,12 +121,16 @@ export const importRoutes = (): readonly Route<ConsoleContext>[] => [
   route({
     method: 'POST',
     path: '/topics/{topic}/import-file',
+    query: { writeId: text() },
     body: FileRequest,
-    handle: ({ context, params, body, onAbandoned }) => {
+    handle: ({ context, params, query, body, onAbandoned }) => {
       const abort = new AbortController()
-      // A real import continues, so that it writes the whole file.
+      // A real import stops only on request, because its response reports the written records.
       if (body.dryRun) onAbandoned(() => abort.abort(badRequest('The request was cancelled')))
-      return withBadRequestErrors(() => importFile(context, params.topic!, body, abort.signal))
+      const write = writes.get(query.writeId)
+      return withBadRequestErrors(() =>
+        importFile(context, params.topic!, body, abort.signal, write),
+      )
     },
   }),
 ]
@@ -140,6 +149,7 @@ async function importFile(
   topic: string,
   body: Of<typeof FileRequest>,
   signal: AbortSignal,
+  write: RunningWrite,
 ): Promise<FileResult> {
   const given: RowOptions = objectAt('options', body.options ?? {}, ROW_OPTIONS)
   checkRowOptions(given, labelOf)
@@ -177,8 +187,13 @@ async function importFile(
       source,
       body,
       valueSubjectAdvice(topic, body.name, given),
+      write,
     )
-    return { ...result, ...decision, preview: await previewOf(open(true)) }
+    // The preview shows the data as the schemas store it.
+    const { formats } = await context.schemas()
+    const decode = previewDecoder(formats, result.schemas, serializer, serializers.key)
+    const preview = await previewOf(serializers.apply(open(true), false), decode)
+    return { ...result, ...decision, preview }
   } catch (error) {
     serializers.explain(error, 'To write plain text on purpose, select Skip schemas')
     if (!(error instanceof ReadingError) || !body.dryRun) throw error
@@ -257,6 +272,7 @@ async function importRecords(
   source: RecordSource,
   { dryRun, partitionByKey, resume, firstLine, schemas = [] }: Partial<Of<typeof ImportRequest>>,
   serializerAdvice: SerializerAdvice,
+  write = new RunningWrite(),
 ): Promise<ImportResult> {
   const brokers = context.brokers()
   const input = await RecordImport.read(partitionByKey ? partitionedByKey(source) : source)
@@ -276,13 +292,18 @@ async function importRecords(
   const progress = input.progress(topics, resume && (await settleToken(brokers, resume, advise)))
   const produced: ProducedBatch[] = []
   if (!dryRun) {
+    const sending = write.begin()
     warnings.push(...(await input.registerSchemas(brokers)))
     const producer = await context.admin.initProducerId(null)
-    const onWritten = (_: string, batch: ProducedBatch) => produced.push(batch)
+    const onWritten = (name: string, batch: ProducedBatch): void => {
+      produced.push(batch)
+      sending.onWritten(name, batch)
+    }
     const nowMs = (): number => context.nowMs()
     await input.reportingProgress(
-      () => input.write({ brokers, topics, nowMs, producer, onWritten, progress }),
+      () => input.write({ ...sending, brokers, topics, nowMs, producer, onWritten, progress }),
       advise,
+      write.eventOf,
     )
   }
   return { count: input.count, produced, schemas: input.schemas.schemas, warnings }

@@ -1,6 +1,7 @@
 import type { Clock } from '../../../env/time/clock.ts'
 import { ErrorCode, KafkaError } from '../../../protocol/errors.ts'
 import { contentBytes } from '../../../protocol/records/record.ts'
+import { listed } from '../../../util/format.ts'
 import type { Brokers } from '../../cluster-client/brokers.ts'
 import type { MessageRow, StoredRecord } from '../../record-io/display/message-row.ts'
 import type { DecodedParts } from '../../record-io/display/record-filter.ts'
@@ -129,6 +130,8 @@ export async function messagePage<R extends Row>(
     parts.reduce((all, each) => all + count(each), 0)
   const untested = parts.flatMap((part) => part.untested)
   const warnings = readers.flatMap(({ warning }) => warning ?? [])
+  const offline = query.partitions.filter((each) => !(each in from))
+  if (offline.length > 0) warnings.push(offlineWarning(query.topic, offline))
   if (parts.some((part) => part.lacksListedRecord)) warnings.push(lackingKeysWarning(query.topic))
   return {
     rows: taken.map(({ row }) => row()),
@@ -140,6 +143,11 @@ export async function messagePage<R extends Row>(
     ...(untested.length > 0 && { untested: summarizeUntested(untested) }),
     ...(warnings.length > 0 && { warnings }),
   }
+}
+
+function offlineWarning(topic: string, partitions: readonly number[]): string {
+  const names = listed(partitions.map((each) => `${topic}-${each}`))
+  return `The records of ${names} could not be read, because there was no leader`
 }
 
 /** @throws KafkaError if the end offsets lack one of the selected partitions */

@@ -12,7 +12,6 @@ import {
 } from '../../record-io/display/untested-records.ts'
 import type { RecordSeed } from '../../record-io/values/record-seed.ts'
 import { originOf } from '../../record-io/write/dead-letter-headers.ts'
-import { prepareRecord } from '../../record-io/write/produce-records.ts'
 import { planResend } from '../../record-io/write/record-resend.ts'
 import {
   fixedPartition,
@@ -26,7 +25,9 @@ import { FilteredReader, lackingKeysWarning } from './filtered-reader.ts'
 import { type PageQuery, requireLeaders } from './message-page.ts'
 import type { PartitionReader } from './partition-reader.ts'
 import { type Offsets, readable } from './positions.ts'
+import type { RunningWrite } from './running-writes.ts'
 import { resolverOf } from './schema-routes.ts'
+import { prepareTyped } from './typed-record.ts'
 
 /** The summary of a selection, shown for confirmation. */
 export interface ResendPreview {
@@ -128,6 +129,7 @@ export async function resendConfirmed(
   context: ConsoleContext,
   records: ResendSelection,
   { count, to, resume, ignoreWarnings }: Confirmation,
+  write: RunningWrite,
 ): Promise<ResendResult> {
   if (records.count !== count) {
     throw badRequest(
@@ -150,7 +152,10 @@ export async function resendConfirmed(
   const { targets } = plan
   const warnings = [...plan.warnings, ...plan.plainData]
   if (warnings.length > 0 && !ignoreWarnings) return { warnings }
-  await plan.write({ producer: await context.admin.initProducerId(null) })
+  await plan.write(
+    { ...write.begin(), producer: await context.admin.initProducerId(null) },
+    write.eventOf,
+  )
   return { resent: targets, warnings }
 }
 
@@ -161,7 +166,7 @@ export async function planEdited(
   seed: RecordSeed,
   isKeyEdited: boolean,
 ): Promise<EditedPlan> {
-  const record = prepareRecord('records[0]', seed)
+  const record = prepareTyped(seed)
   const warnings = retryWarnings(Number(hasAttempts(record)))
   if (record.partition !== undefined) return { partition: record.partition, warnings }
   const { length: partitions } = await partitionsOf(context.brokers(), topic)

@@ -44,8 +44,10 @@ import {
 import { readable } from './positions.ts'
 import { recordStates } from './record-states.ts'
 import { planEdited, resendConfirmed, selectForResend } from './resend.ts'
+import { RunningWrites, writeRoutes } from './running-writes.ts'
 import { schemaRoutes } from './schema-routes.ts'
 import { topicDetail, topicsOverview } from './topic-views.ts'
+import { checkTyped } from './typed-record.ts'
 
 /** Maximum for "last N messages". */
 const MAX_LAST = 10_000
@@ -62,12 +64,15 @@ const OPEN_WARNING =
 
 export function topicsRoutes(): readonly Route<ConsoleContext>[] {
   const views = viewRoutes(new ReassignmentProbe(systemClock))
+  const writes = new RunningWrites()
   return [
     ...views,
     ...changeRoutes(),
     ...messageRoutes(),
     ...recordRoutes(),
-    resendRoute(),
+    ...importRoutes(writes),
+    resendRoute(writes),
+    ...writeRoutes(writes),
     ...searchRoutes(),
   ]
 }
@@ -186,6 +191,7 @@ const recordRoutes = (): readonly Route<ConsoleContext>[] => [
     handle: ({ context, params, body: { records } }) =>
       withBadRequestErrors(async () => {
         await new WorkBudget(MAX_ROWS).map(records, (each, i) => checkRecord(`records[${i}]`, each))
+        if (records.length === 1) await checkTyped(context, params.topic!, records[0] as RecordSeed)
         return produced(context, params.topic!, records as readonly RecordSeed[])
       }),
   }),
@@ -218,7 +224,6 @@ const recordRoutes = (): readonly Route<ConsoleContext>[] => [
       return recordStates(context.brokers(), params.topic!, records)
     },
   }),
-  ...importRoutes(),
   ...schemaRoutes(),
   // Returns as many records as fit in one response, as JSON Lines.
   route({
@@ -268,10 +273,11 @@ const recordRoutes = (): readonly Route<ConsoleContext>[] => [
 ]
 
 /** Counts the selected records or, with `confirm`, produces them again. */
-const resendRoute = (): Route<ConsoleContext> =>
+const resendRoute = (writes: RunningWrites): Route<ConsoleContext> =>
   route({
     method: 'POST',
     path: '/topics/{topic}/resend',
+    query: { writeId: text() },
     body: object(
       {},
       {
@@ -284,7 +290,13 @@ const resendRoute = (): Route<ConsoleContext> =>
         ),
       },
     ),
-    handle: ({ context, params, body: { until, topicId, confirm, ...selection }, onAbandoned }) =>
+    handle: ({
+      context,
+      params,
+      query: { writeId },
+      body: { until, topicId, confirm, ...selection },
+      onAbandoned,
+    }) =>
       withBadRequestErrors(async () => {
         const abort = new AbortController()
         onAbandoned(() => abort.abort())
@@ -301,7 +313,7 @@ const resendRoute = (): Route<ConsoleContext> =>
         query.mismatches.requireFields()
         const warnings = [...preview.warnings, ...query.mismatches.notices]
         if (confirm === undefined) return { ...preview, warnings, topicId: currentId }
-        return await resendConfirmed(context, records, confirm)
+        return await resendConfirmed(context, records, confirm, writes.get(writeId))
       }),
   })
 

@@ -1,14 +1,22 @@
 import { ErrorCode, KafkaError } from '../../../protocol/errors.ts'
-import { transactionsOverview } from '../../diagnostics/diagnosis/evidence/transactions.ts'
+import { blockedGroups } from '../../diagnostics/diagnosis/checks/blocking-transactions.ts'
+import { HistoryView } from '../../diagnostics/diagnosis/evidence/history-view.ts'
+import {
+  type BlockedPartition,
+  transactionsOverview,
+} from '../../diagnostics/diagnosis/evidence/transactions.ts'
 import { type Route, route } from '../../http/route.ts'
-import { integer, object, text } from '../../http/schema.ts'
+import { integer, number, object, text } from '../../http/schema.ts'
 import type { ConsoleContext } from '../context.ts'
 import { targetChanged } from '../target.ts'
 import { abortOpenTransaction, fenceProducer } from './abort.ts'
 import { type LimitedOverview, limitOverview } from './limit.ts'
+import { type CaptureMark, markOf, requireSameProducer } from './same-producer.ts'
 
 export interface TransactionsState extends LimitedOverview {
   readonly nowMs: number
+  /** The position of the capture before the state was read. */
+  readonly mark: CaptureMark
 }
 
 const DONE = { done: true }
@@ -19,15 +27,28 @@ export const transactionsRoutes = (): readonly Route<ConsoleContext>[] => [
     path: '/transactions',
     query: { search: text() },
     handle: async ({ context, query }): Promise<TransactionsState> => {
+      const mark = markOf(context.recording.capture)
       const overview = await transactionsOverview(context.brokers())
-      return { ...limitOverview(overview, query.search), nowMs: context.nowMs() }
+      const limited = limitOverview(overview, query.search)
+      const heldBack = withoutUncommittedReaders(context, limited.heldBack)
+      return { ...limited, heldBack, nowMs: context.nowMs(), mark }
     },
   }),
   route({
     method: 'POST',
     path: '/transactions/fence',
-    body: object({ transactionalId: text() }),
+    body: object(
+      { transactionalId: text() },
+      {
+        shown: object({
+          producerId: integer(),
+          producerEpoch: integer(),
+          mark: object({ atMs: number(), onlyCounted: integer() }),
+        }),
+      },
+    ),
     handle: async ({ context, body }) => {
+      if (body.shown) await requireSameProducer(context, body.transactionalId, body.shown)
       await fenceProducer(context.admin, body.transactionalId)
       return DONE
     },
@@ -56,3 +77,14 @@ export const transactionsRoutes = (): readonly Route<ConsoleContext>[] => [
     },
   }),
 ]
+
+function withoutUncommittedReaders(
+  context: ConsoleContext,
+  heldBack: readonly BlockedPartition[],
+): readonly BlockedPartition[] {
+  if (heldBack.length === 0) return heldBack
+  const topics = context.local?.metadata?.topicsById
+  const histories = context.histories()
+  const history = new HistoryView(histories, (id) => topics?.get(id)?.name ?? id)
+  return heldBack.map((each) => ({ ...each, groups: blockedGroups(each, { history }) }))
+}

@@ -47,6 +47,8 @@ export function setTransport(transport: Transport): void {
   inPageTransport = transport
 }
 
+export const isPlayground = (): boolean => inPageTransport !== undefined
+
 /** Returns the link to a lab in the playground, which is either this page or served beside it. */
 export const labLink = (name: string): string =>
   `${inPageTransport ? '' : 'playground/'}#/lab/${name}`
@@ -100,6 +102,38 @@ export async function request<T>(
     const { ifLost = 'The action may have taken effect. Check the page before you repeat it.' } =
       options
     throw new ApiError(OUTCOME_UNKNOWN, `No response from samsa. ${ifLost}`)
+  }
+}
+
+/** Time in ms between the queries for the progress of a write. */
+const PROGRESS_MS = 500
+
+/**
+ * Sends a write of many records, which the server stops when the signal aborts.
+ *
+ * @param onProgress receives the number of written records
+ * @throws ApiError, which reports the written records
+ */
+export async function postWrite<T>(
+  path: string,
+  body: unknown,
+  { signal, ...options }: RequestOptions & { readonly signal: AbortSignal },
+  onProgress: (written: number) => void,
+): Promise<T> {
+  signal.throwIfAborted()
+  const writeId = crypto.getRandomValues(new BigUint64Array(1)).join()
+  const writePath = `api/writes/${writeId}`
+  // The write's own response reports a lost connection.
+  const stop = () => void post(`${writePath}/stop`).catch(() => {})
+  signal.addEventListener('abort', stop)
+  const poll = async (polling: AbortSignal) =>
+    onProgress((await get<{ written: number }>(writePath, { signal: polling })).written)
+  const endPolling = repeat(poll, () => {}, PROGRESS_MS)
+  try {
+    return await post<T>(path, body, { ...options, query: { writeId } })
+  } finally {
+    signal.removeEventListener('abort', stop)
+    endPolling()
   }
 }
 
@@ -215,31 +249,6 @@ export function useQuery<T>(
   if (value === undefined || error === undefined) return { ...answer, reload }
   const stale = new ApiError(error.code, error.message, error.status, loadedAtMs.current)
   return { value, error: stale, reload }
-}
-
-export interface ActionState {
-  /** Runs an action, and replaces the error of the previous one. It never rejects. */
-  readonly run: (action: () => unknown) => Promise<void>
-  readonly isBusy: boolean
-  readonly error: ApiError | undefined
-}
-
-/** Tracks the actions of a form or of a group of buttons. */
-export function useAction(): ActionState {
-  const [running, setRunning] = useState(0)
-  const [error, setError] = useState<ApiError>()
-  const run = async (action: () => unknown) => {
-    setRunning((last) => last + 1)
-    setError(undefined)
-    try {
-      await action()
-    } catch (thrown) {
-      setError(toApiError(thrown))
-    } finally {
-      setRunning((last) => last - 1)
-    }
-  }
-  return { run, isBusy: running > 0, error }
 }
 
 /** Time in ms after which a pending query is reported. The query continues. */

@@ -1,8 +1,9 @@
 import { useEffect } from 'preact/hooks'
 import type { About } from '../about.ts'
 import { get, useQuery } from './api.ts'
-import { Confirmations } from './components/confirm-button.tsx'
+import { Dialogs } from './components/dialog.tsx'
 import { Pending } from './components/display.tsx'
+import { IGNORE_REPEATS } from './components/repeated-input.ts'
 import { ClusterFaults } from './faults/cluster-faults.tsx'
 import { useCapture } from './inspector/capture.tsx'
 import { linkTo, useLocation } from './location.ts'
@@ -43,11 +44,12 @@ export function App() {
         </p>
         {about && !error && <ClusterFaults faults={about.faults} />}
       </header>
-      {/* After a restart, all page state is stale, so the key remounts the page. */}
-      <main key={`${page.name}/${about?.sinceMs}`}>
-        <Confirmations>
-          {about ? <page.component place={place} about={about} /> : <Pending error={error} />}
-        </Confirmations>
+      <main key={page.name} {...IGNORE_REPEATS}>
+        <Dialogs>
+          {/* After a restart, all page state is stale, so the key remounts the page. */}
+          {about && <page.component key={about.sinceMs} place={place} about={about} />}
+          {!about && <Pending error={error} />}
+        </Dialogs>
       </main>
     </>
   )

@@ -53,12 +53,19 @@ export function navigate(link: string, options: { replace?: boolean } = {}): voi
   dispatchEvent(new HashChangeEvent('hashchange'))
 }
 
+/** Includes the view that a page has stored in the URL since the last navigation. */
+export const currentLocation = (): ConsoleLocation => parseLocation(location.hash)
+
+/** Returns undefined for a query parameter that is absent or no number. */
+export const numberIn = (text: string | undefined): number | undefined =>
+  text !== undefined && /^\d+$/.test(text) ? Number(text) : undefined
+
 /** Returns the current location and re-renders when it changes. */
 export function useLocation(): ConsoleLocation {
-  const [place, setPlace] = useState(() => parseLocation(location.hash))
+  const [place, setPlace] = useState(currentLocation)
   // `useEffect` would run after the first frame, and miss a navigation before it.
   useLayoutEffect(() => {
-    const moved = () => setPlace(parseLocation(location.hash))
+    const moved = () => setPlace(currentLocation())
     addEventListener('hashchange', moved)
     return () => removeEventListener('hashchange', moved)
   }, [])

@@ -111,6 +111,11 @@ export interface RestoreResult {
   readonly undo: UndoState
 }
 
+export interface ContentNames {
+  readonly topics: readonly string[]
+  readonly groups: readonly string[]
+}
+
 /** Seeds, snapshots, resets and restores all of a broker's data. */
 export class BrokerContent {
   /** Whether a reset saves the previous state, which costs time and disk space. */
@@ -346,6 +351,15 @@ export class BrokerContent {
     this.options.journal.clear()
     for (const history of this.options.histories()) history.clear()
     return replaced
+  }
+
+  /** Lists the topics and groups that exist after a reset. @throws RestoreError */
+  async baselineNames(): Promise<ContentNames> {
+    const { image } = await this.#baseline.contents(false).catch((error: unknown) => {
+      throw unchangedError('reset', error)
+    })
+    const { topics, groups } = namesOf(image)
+    return { topics: [...topics], groups: [...groups] }
   }
 
   /** Lists the topics that have records which a reset would not restore. @throws RestoreError */

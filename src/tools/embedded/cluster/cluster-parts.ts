@@ -12,7 +12,11 @@ import { DEFAULT_MEMORY_BYTES, MEMORY_DIRECTORY } from '../../../node/node-prope
 import { openExecutor } from '../../../node/open-executor.ts'
 import { META_PROPERTIES_FILE } from '../../../storage/file-names.ts'
 import { MemberHistories } from '../../diagnostics/history/member-history.ts'
-import { type LocalBroker, NotRunningError } from '../../diagnostics/local-broker.ts'
+import {
+  BrokerFailedError,
+  type LocalBroker,
+  NotRunningError,
+} from '../../diagnostics/local-broker.ts'
 import { FaultyDisk } from '../faults/faulty-disk.ts'
 import { releaseSettings } from '../faults/release-versions.ts'
 import { brokerClocks, type MovableClocks } from '../nodes/broker-clock.ts'
@@ -54,6 +58,7 @@ export class ClusterParts implements Instrumented {
   readonly isolated = new Set<number>()
   /** A combined view of all reachable brokers. */
   readonly view: ClusterView
+  readonly #workingView: ClusterView
   /** Called when all brokers or all controllers have failed. A stopped node has not failed. */
   onFailure: (error: Error) => void = () => {}
   readonly #members = new MemberHistories()
@@ -113,8 +118,13 @@ export class ClusterParts implements Instrumented {
     this.#clocks = brokerClocks(options.clock, disks[0]!)
     this.nodes = disks.map((disk, id) => this.#node(id, disk))
     this.instruments = new Instruments(options, this)
-    this.view = new ClusterView({
-      reachable: () => this.#reachable(),
+    this.view = this.#viewOf(() => this.#reachable(this.nodes))
+    this.#workingView = this.#viewOf(() => this.#working())
+  }
+
+  #viewOf(reachable: () => readonly LocalBroker[]): ClusterView {
+    return new ClusterView({
+      reachable,
       controllerOffset: () =>
         Math.max(
           ...this.controllers
@@ -132,7 +142,7 @@ export class ClusterParts implements Instrumented {
   }
 
   get running(): ClusterView {
-    this.#reachable()
+    this.#reachable(this.nodes)
     return this.view
   }
 
@@ -140,6 +150,11 @@ export class ClusterParts implements Instrumented {
   get usable(): ClusterView {
     for (const node of this.nodes) if (node.isRunning) node.usable
     return this.running
+  }
+
+  get working(): ClusterView {
+    this.#working()
+    return this.#workingView
   }
 
   /** The running controllers. */
@@ -292,11 +307,21 @@ export class ClusterParts implements Instrumented {
   }
 
   /** @throws NotRunningError if no broker is running */
-  #reachable(): readonly LocalBroker[] {
-    const running = this.nodes.filter(({ isRunning }) => isRunning)
+  #reachable(nodes: readonly BrokerNode[]): readonly LocalBroker[] {
+    const running = nodes.filter(({ isRunning }) => isRunning)
     const reachable = running.filter(({ nodeId }) => this.isReachable(nodeId))
     const found = reachable.length > 0 ? reachable : running
     if (found.length === 0) throw new NotRunningError()
     return found.map((node) => node.running)
+  }
+
+  /** @throws NotRunningError, or BrokerFailedError if all running brokers have failed */
+  #working(): readonly LocalBroker[] {
+    const working = this.nodes.filter(
+      ({ isRunning, failure }) => isRunning && failure === undefined,
+    )
+    if (working.length > 0) return this.#reachable(working)
+    const failure = this.nodes.find(({ isRunning }) => isRunning)?.failure
+    throw failure === undefined ? new NotRunningError() : new BrokerFailedError(failure)
   }
 }

@@ -12,7 +12,7 @@ import type { BrokerMetrics } from '../../diagnostics/metrics/broker-metrics.ts'
 import type { HttpError } from '../../http/http-error.ts'
 import type { TopicBindings } from '../../record-io/schemas/topic-binding.ts'
 import type { SchemaRegistry } from '../../schema-registry/registry.ts'
-import type { RestoreResult } from '../api/broker-content.ts'
+import type { ContentNames, RestoreResult } from '../api/broker-content.ts'
 import type { CommandRequests } from '../api/command-requests.ts'
 import type { IsolatedBrokers } from '../api/isolated-brokers.ts'
 import type { ProcessingWaits } from '../api/processing-waits.ts'
@@ -44,6 +44,7 @@ export interface ControlContext {
     undo(): Promise<RestoreResult>
     restore(snapshot: BrokerSnapshot): Promise<RestoreResult>
     topicsWithOwnRecords(): Promise<readonly string[]>
+    baselineNames(): Promise<ContentNames>
   }
   /** False for a developer's broker. */
   readonly isForTests: boolean
@@ -66,6 +67,8 @@ export interface ControlContext {
    * @throws NotRunningError, BrokerFailedError
    */
   readonly running: () => LocalBrokers
+  /** Like {@link running}, but omits the failed brokers as long as another one works. */
+  readonly working: () => LocalBrokers
   readonly admin: Admin
   readonly commands: CommandRequests
   readonly nodes: readonly BrokerNode[]

@@ -453,7 +453,7 @@ export class FaultRegistry implements Faults, RequestInterceptor {
 export const concernsBroker = ({ broker }: FaultSpec, nodeId: number): boolean =>
   broker === undefined || broker === nodeId
 
-async function whenReady(fault: Fault): Promise<Fault> {
+export async function whenReady(fault: Fault): Promise<Fault> {
   try {
     await fault.ready
     return fault

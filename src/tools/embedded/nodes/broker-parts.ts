@@ -123,6 +123,10 @@ export class BrokerParts implements Instrumented {
     return this.node.usable
   }
 
+  get working(): LocalBroker {
+    return this.node.usable
+  }
+
   get failure(): Error | undefined {
     return this.node.failure
   }

@@ -72,7 +72,7 @@ export class Instruments implements NodeInstruments {
     this.clocks = instrumented.nodes[0]!.clocks
     const { pacing } = this.clocks.clocks
     this.schemas = new LazyRegistry({
-      brokers: () => instrumented.usable,
+      brokers: () => instrumented.working,
       clocks: this.clocks.clocks,
       logger: this.logger,
     })

@@ -31,6 +31,8 @@ export interface Instrumented {
   readonly running: LocalBrokers
   /** @throws NotRunningError or BrokerFailedError if the brokers cannot accept changes */
   readonly usable: LocalBrokers
+  /** The running brokers that have not failed. @throws NotRunningError or BrokerFailedError if there is none */
+  readonly working: LocalBrokers
 }
 
 /** Implements the faults that affect listeners, disks, certificates and coordinators. */

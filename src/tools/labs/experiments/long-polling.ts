@@ -23,6 +23,7 @@ export const longPolling: Lab = {
     },
   ],
   topics: [TOPIC],
+  shownApi: 'Fetch',
   links: [DOCS.consumer, DOCS.consumerConfigs],
   steps: (stage, settings) => {
     const minBytes = Number(settings['fetch.min.bytes'])

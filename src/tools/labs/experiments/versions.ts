@@ -39,6 +39,7 @@ export const versions: Lab = {
     },
   ],
   topics: [],
+  shownApi: 'ApiVersions',
   links: [DOCS.protocol],
   steps: (stage, settings) => {
     let listing: Delivery

@@ -29,8 +29,11 @@ export class RequestFeed {
   readonly #lastTexts = new Map<string, string>()
   #revision = 0
   #lastNumber = 0
+  private readonly shownApi: string | undefined
 
-  constructor({ instruments: { recording }, nodes }: ClusterParts) {
+  /** @param shownApi the API whose requests from clients are never routine */
+  constructor({ instruments: { recording }, nodes }: ClusterParts, shownApi?: string) {
+    this.shownApi = shownApi
     recording.begin()
     this.#capture = recording.capture
     const sessions = new FetchSessions()
@@ -85,6 +88,7 @@ export class RequestFeed {
   #isRoutine(exchange: Exchange): boolean {
     const { api, connection, errors, clientId } = exchange
     const { isRoutine, kind, topics } = classify(exchange, this.#background)
+    if (kind === 'client' && api !== undefined && api === this.shownApi) return false
     if (isRoutine || (api === 'Metadata' && exchange.outcome === 'waiting')) return true
     if (api === 'Metadata' || errors.length > 0) {
       // Refreshes and retries matter only when their result changes.

@@ -39,7 +39,7 @@ async function open(activity: Activity): Promise<void> {
   if (lab === undefined && activity.lab !== undefined) return
   const settings = lab ? resolveSettings(lab, activity.settings) : {}
   stage = await Stage.open(lab ? lab.cluster : SANDBOX_CLUSTER)
-  const feed = new RequestFeed(stage.cluster.parts)
+  const feed = new RequestFeed(stage.cluster.parts, lab?.shownApi)
   if (lab) labRun = new LabRun(stage, lab.steps(stage, settings), settings, player, publish)
   else sandbox = await Sandbox.open(stage.cluster, publish)
   player.start(feed, () => sandbox?.report())

@@ -2,8 +2,9 @@ import { useEffect } from 'preact/hooks'
 import type { About } from '../../console/about.ts'
 import type { ClusterFault } from '../../console/cluster/faults.ts'
 import { get, useQuery } from '../../console/web/api.ts'
-import { Confirmations } from '../../console/web/components/confirm-button.tsx'
+import { Dialogs } from '../../console/web/components/dialog.tsx'
 import { QueryStatus } from '../../console/web/components/display.tsx'
+import { IGNORE_REPEATS } from '../../console/web/components/repeated-input.ts'
 import { Diagram } from '../../console/web/diagram/diagram.tsx'
 import { ClusterFaults } from '../../console/web/faults/cluster-faults.tsx'
 import { type ConsoleLocation, linkTo } from '../../console/web/location.ts'
@@ -51,12 +52,20 @@ export function ClusterView({ engine, place, lab }: ViewProps & { lab: LabOutlin
           </a>
         ))}
       </nav>
-      <div class="view" key={page?.name}>
+      <div class="view" key={page?.name} {...IGNORE_REPEATS}>
         {!isReady && (
           <p class="empty">{hasFailed ? 'The cluster did not start.' : 'Starting the cluster…'}</p>
         )}
-        {isReady && page && <ConsolePage engine={engine} place={place} page={page} />}
-        {isReady && !page && <LiveDiagram engine={engine} topics={linked ?? lab?.topics} />}
+        <Dialogs>
+          {isReady && page && <ConsolePage engine={engine} place={place} page={page} />}
+          {isReady && !page && (
+            <LiveDiagram
+              engine={engine}
+              topics={linked ?? lab?.topics}
+              showsRoutine={lab?.shownApi !== undefined}
+            />
+          )}
+        </Dialogs>
       </div>
     </div>
   )
@@ -66,8 +75,10 @@ export function ClusterView({ engine, place, lab }: ViewProps & { lab: LabOutlin
 function LiveDiagram({
   engine,
   topics,
+  showsRoutine,
 }: {
   engine: Engine
+  showsRoutine: boolean
   topics: readonly string[] | undefined
 }) {
   const revision = useEngine(engine, ({ time }) => `${time?.isPaused}${time?.caption?.text}`)
@@ -76,7 +87,12 @@ function LiveDiagram({
   return (
     <>
       {about && <FaultBanner about={about} />}
-      <Diagram topics={topics} revision={`${revision}${sinceMs}`} arrowsSinceMs={sinceMs} />
+      <Diagram
+        topics={topics}
+        revision={`${revision}${sinceMs}`}
+        arrowsSinceMs={sinceMs}
+        showsRoutine={showsRoutine}
+      />
     </>
   )
 }
@@ -110,7 +126,7 @@ function ConsolePage({ engine, place, page }: ViewProps & { page: Page }) {
       )}
       <QueryStatus value={about} error={error} />
       {about && <FaultBanner about={about} />}
-      <Confirmations>{about && <page.component place={place} about={about} />}</Confirmations>
+      {about && <page.component place={place} about={about} />}
     </>
   )
 }

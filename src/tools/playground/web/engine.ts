@@ -10,6 +10,8 @@ const SCRIPT_URL = URL.createObjectURL(new Blob([SAMSA_ENGINE], { type: 'text/ja
 /** The page's handle on a worker and its cluster. */
 export class Engine {
   state: EngineState = {}
+  /** The learner's predictions by step, which outlast a visit to the sandbox. */
+  readonly guesses = new Map<number, string>()
   readonly #worker = new Worker(SCRIPT_URL)
   readonly #listeners = new Set<() => void>()
   readonly #requests = new Map<number, (response: ConsoleResponse) => void>()

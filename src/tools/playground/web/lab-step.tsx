@@ -39,6 +39,8 @@ export function LabStep({ engine, state, at }: { engine: Engine; state: LabState
         {prediction && (
           <Predict
             {...prediction}
+            initial={engine.guesses.get(at)}
+            onGuess={(choice) => engine.guesses.set(at, choice)}
             isOpen={status === 'ready'}
             answer={findings?.find((each) => 'answer' in each)?.answer}
           />
@@ -74,13 +76,15 @@ export function LabStep({ engine, state, at }: { engine: Engine; state: LabState
 }
 
 interface PredictProps extends Prediction {
+  readonly initial: string | undefined
+  readonly onGuess: (choice: string) => void
   readonly isOpen: boolean
   /** The observed choice, after the step. */
   readonly answer: string | undefined
 }
 
-function Predict({ question, choices, isOpen, answer }: PredictProps) {
-  const [guess, setGuess] = useState<string>()
+function Predict({ question, choices, initial, onGuess, isOpen, answer }: PredictProps) {
+  const [guess, setGuess] = useState(initial)
   const name = useId()
   const verdict = (choice: string) => {
     if (choice === answer) return choice === guess ? '✓ You were right' : '✓ Result'
@@ -95,7 +99,10 @@ function Predict({ question, choices, isOpen, answer }: PredictProps) {
             type="radio"
             name={name}
             checked={choice === guess}
-            onChange={() => setGuess(choice)}
+            onChange={() => {
+              setGuess(choice)
+              onGuess(choice)
+            }}
           />
           {choice}
           {answer !== undefined && <b>{verdict(choice)}</b>}

@@ -8,7 +8,7 @@ import { findPlainData } from '../schemas/plain-data.ts'
 import type { SchemaResolver } from '../schemas/topic-binding.ts'
 import { BareLetters } from './bare-letters.ts'
 import { originOf } from './dead-letter-headers.ts'
-import type { ResumeAdvice } from './failure-report.ts'
+import type { FailedWrite, ResumeAdvice } from './failure-report.ts'
 import type { TopicRows } from './packed-records.ts'
 import { describeTarget, type ImportTopic, RecordImport, type Sending } from './record-import.ts'
 import { RejectedRecordError } from './record-summary.ts'
@@ -40,7 +40,7 @@ export interface ResendPlan {
   /** Describes each target topic with a schema that none of its records fits. */
   readonly plainData: readonly string[]
   /** @throws KafkaError, which reports the records that were written */
-  write(sending: Sending): Promise<void>
+  write(sending: Sending, eventOf?: () => FailedWrite['event']): Promise<void>
 }
 
 export interface ResendOptions extends ValidationOptions {
@@ -131,10 +131,11 @@ class RecordResend {
       ...retryWarnings(this.#retryCount),
     ]
     const warnings = [...restoreWarnings, ...(await this.#check(input)), ...lastWarnings]
-    const write: ResendPlan['write'] = async (sending) => {
+    const write: ResendPlan['write'] = async (sending, eventOf) => {
       await input.reportingProgress(
         () => input.write({ brokers, topics, nowMs, progress: startProgress(), ...sending }),
         (token) => advise(token + this.#roundRobin.tokenSuffix + source),
+        eventOf,
       )
     }
     const counts = [...input.summaries].map(([topic, { count }]) => ({ topic, count }))

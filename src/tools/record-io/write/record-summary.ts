@@ -1,3 +1,4 @@
+import { isInternalTopic } from '../../../broker/internal-topic.ts'
 import { ErrorCode, errorName, KafkaError } from '../../../protocol/errors.ts'
 import { buildBatch, CompressionType } from '../../../protocol/records/index.ts'
 import { invalidKey, keyProblem, type Problem } from '../../../util/key-path.ts'
@@ -133,6 +134,10 @@ export class RecordSummary {
    * @throws KafkaError that names a record that the broker would reject
    */
   check(topic: string, partitions: number, configs: TopicConfigs, nowMs: number): Problem[] {
+    if (isInternalTopic(topic)) {
+      const message = `${topic} is an internal topic, to which only brokers can write. Specify another topic`
+      throw new KafkaError(ErrorCode.INVALID_TOPIC_EXCEPTION, message)
+    }
     const partition = this.#partition
     if (partition.value >= partitions) {
       const cause = `the topic's partition count is ${partitions}`
@@ -141,7 +146,8 @@ export class RecordSummary {
     }
     this.#checkSizes(topic, configs)
     if (this.#keylessAt !== undefined && configs('cleanup.policy')?.includes('compact')) {
-      const cause = 'a compacted topic cannot accept a record without a key'
+      const cause =
+        'a compacted topic cannot accept a record without a key. Specify a key, or change cleanup.policy'
       throw rejection(this.#keylessAt, topic, ErrorCode.INVALID_RECORD, cause)
     }
     const isAppendTime = configs('message.timestamp.type') === 'LogAppendTime'

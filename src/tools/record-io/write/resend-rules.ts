@@ -9,6 +9,10 @@ export interface TopicCount {
   readonly count: number
 }
 
+/** Describes {@link fixedPartition} in a dialog. */
+export const PARTITION_RULE =
+  'a record that returns to its original topic goes to the partition in its headers, if they name one. Otherwise, the key selects the partition, as in the Java client'
+
 /**
  * Returns a record's target partition, or undefined if there is a choice.
  *

@@ -141,7 +141,7 @@ t.test('a data file with the name of a seed section gets no line of that section
   const topic = '{ file: groups.csv, configs: { cleanup.policy: compact } }'
   const text = `seed:\n  topics: { a: ${topic} }\n  groups: {}`
   const project = projectWith(t, text, { 'groups.csv': 'id,name\n1,x' })
-  await t.rejects(startBroker({ project }), /\.yaml: groups\.csv: line 2: .*without a key$/)
+  await t.rejects(startBroker({ project }), /\.yaml: groups\.csv: line 2: .*without a key\./)
 })
 
 t.test('files from Windows editors, empty sections and exact numbers are read', async (t) => {

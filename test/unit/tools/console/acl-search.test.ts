@@ -33,3 +33,10 @@ t.test('finds every rule that applies, and no other', async (t) => {
   t.strictSame(found('payments describe'), [2, 3, 5])
   t.strictSame(found('deny'), [1, 3])
 })
+
+t.test('a whole name does not select longer names, but the start of one does', async (t) => {
+  const similar = ['alice ALLOW READ orders', 'alice2 ALLOW READ orders2'].map(rule)
+  for (const search of ['alice', 'User:alice', 'orders'])
+    t.strictSame(searchAcls(similar, search), [similar[0]], search)
+  t.strictSame(searchAcls(similar, 'ali'), similar)
+})

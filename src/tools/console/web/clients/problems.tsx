@@ -1,4 +1,4 @@
-import { useState } from 'preact/hooks'
+import { useEffect, useState } from 'preact/hooks'
 import { listed } from '../../../../util/format.ts'
 import type { Problem } from '../../../diagnostics/diagnosis/report/problems.ts'
 import type { ClientsOverview } from '../../clients/clients.ts'
@@ -9,16 +9,26 @@ import { linkTo } from '../location.ts'
 
 const STORAGE_KEY = 'samsa-dismissed-problems'
 
-/** Returns the ids of the problems that the user has dismissed in this tab, and their setter. */
-function useDismissed(): readonly [readonly string[], (ids: readonly string[]) => void] {
-  const [ids, setIds] = useState<readonly string[]>(() =>
-    JSON.parse(storage()?.getItem(STORAGE_KEY) ?? '[]'),
+/** The number of findings that each problem had when the user dismissed it, by problem id. */
+type Dismissed = Readonly<Record<string, number>>
+
+/** Returns the dismissals of this tab and their setter. A dismissal ends with its problem. */
+function useDismissed(
+  problems: readonly Problem[],
+): readonly [Dismissed, (next: Dismissed) => void] {
+  const [dismissed, setDismissed] = useState<Dismissed>(() =>
+    JSON.parse(storage()?.getItem(STORAGE_KEY) ?? '{}'),
   )
-  const store = (next: readonly string[]): void => {
-    setIds(next)
+  const store = (next: Dismissed): void => {
+    setDismissed(next)
     storage()?.setItem(STORAGE_KEY, JSON.stringify(next))
   }
-  return [ids, store]
+  useEffect(() => {
+    const all = Object.entries(dismissed)
+    const lasting = all.filter(([id]) => problems.some((each) => each.id === id))
+    if (lasting.length < all.length) store(Object.fromEntries(lasting))
+  }, [problems])
+  return [dismissed, store]
 }
 
 function storage(): Storage | undefined {
@@ -33,8 +43,9 @@ function storage(): Storage | undefined {
 /** Lists the current problems, or states that there are none. */
 export function Problems({ overview }: { overview: ClientsOverview }) {
   const { problems, limitations, isCoordinatorMissing } = overview
-  const [dismissed, setDismissed] = useDismissed()
-  const shown = problems.filter(({ id }) => !dismissed.includes(id))
+  const [dismissed, setDismissed] = useDismissed(problems)
+  // Another client with the same problem adds a finding.
+  const shown = problems.filter(({ id, findings }) => findings.length > (dismissed[id] ?? -1))
   const hidden = problems.length - shown.length
   const none = isCoordinatorMissing ? 'The diagnosis is incomplete' : 'No problems found'
   return (
@@ -42,7 +53,7 @@ export function Problems({ overview }: { overview: ClientsOverview }) {
       <div class="clients-head">
         <h1>{problems.length === 0 ? none : formatCount(problems.length, 'problem')}</h1>
         {hidden > 0 && (
-          <button type="button" onClick={() => setDismissed([])}>
+          <button type="button" onClick={() => setDismissed({})}>
             Show {hidden} dismissed
           </button>
         )}
@@ -51,7 +62,7 @@ export function Problems({ overview }: { overview: ClientsOverview }) {
         <ProblemCard
           key={problem.id}
           problem={problem}
-          onDismiss={() => setDismissed([...dismissed, problem.id])}
+          onDismiss={() => setDismissed({ ...dismissed, [problem.id]: problem.findings.length })}
         />
       ))}
       {limitations.length > 0 && <small>{limitations.join(' ')}</small>}

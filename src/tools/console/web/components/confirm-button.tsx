@@ -1,6 +1,6 @@
-import { type ComponentChildren, createContext } from 'preact'
-import { useContext, useLayoutEffect, useRef, useState } from 'preact/hooks'
-import { Dialog } from './dialog.tsx'
+import type { ComponentChildren } from 'preact'
+import { useLayoutEffect, useMemo, useState } from 'preact/hooks'
+import { Dialog, useDialog } from './dialog.tsx'
 import { Form } from './form.tsx'
 
 interface ConfirmButtonProps {
@@ -18,30 +18,19 @@ interface ConfirmButtonProps {
   readonly disabled?: boolean
 }
 
-interface Confirmer {
-  /** Opens a confirmation with the props that a button has at that moment. */
-  readonly open: (shown: ConfirmButtonProps) => void
-  readonly invalidate: (shown: ConfirmButtonProps) => void
-}
-
-const ConfirmerContext = createContext<Confirmer | undefined>(undefined)
-
-/** A button that asks for confirmation before a destructive action. It needs {@link Confirmations} above it. */
+/** A button that asks for confirmation before a destructive action. */
 export function ConfirmButton(props: ConfirmButtonProps) {
   const { action, to, target, disabled } = props
-  const { open, invalidate } = useContext(ConfirmerContext)!
-  const shown = useRef<ConfirmButtonProps | undefined>(undefined)
-  useLayoutEffect(() => () => shown.current && invalidate(shown.current), [action, target])
+  const confirm = useConfirmation()
+  const validity = useMemo(() => new AbortController(), [action, target])
+  useLayoutEffect(() => () => validity.abort(), [validity])
   return (
     <button
       type="button"
       class="dangerous"
       aria-label={to && `${action}: ${to}`}
       disabled={disabled}
-      onClick={() => {
-        shown.current = { ...props }
-        open(shown.current)
-      }}
+      onClick={() => confirm(props, validity.signal)}
     >
       {action}
     </button>
@@ -49,35 +38,25 @@ export function ConfirmButton(props: ConfirmButtonProps) {
 }
 
 /** Returns a function that opens a confirmation, for an action that needs one only in some cases. */
-export const useConfirmation = (): Confirmer['open'] => useContext(ConfirmerContext)!.open
-
-/** Shows the confirmations of the buttons inside it, so that a dialog outlasts a button whose target has ended. */
-export function Confirmations({ children }: { children: ComponentChildren }) {
-  const [current, setCurrent] = useState<{ shown: ConfirmButtonProps; isVoid?: boolean }>()
-  const [confirmer] = useState<Confirmer>({
-    open: (shown) => setCurrent({ shown }),
-    invalidate: (shown) =>
-      setCurrent((last) => (last?.shown === shown ? { shown, isVoid: true } : last)),
-  })
-  useLayoutEffect(() => {
-    const leave = () => setCurrent(undefined)
-    addEventListener('hashchange', leave)
-    return () => removeEventListener('hashchange', leave)
-  }, [])
-  // A slow action can end after the user has opened another confirmation.
-  const close = () => setCurrent((last) => (last?.shown === current?.shown ? undefined : last))
-  return (
-    <ConfirmerContext.Provider value={confirmer}>
-      {children}
-      {current && (
-        <Confirmation {...current.shown} isVoid={current.isVoid ?? false} onClose={close} />
-      )}
-    </ConfirmerContext.Provider>
-  )
+export function useConfirmation(): (shown: ConfirmButtonProps, voided?: AbortSignal) => void {
+  const open = useDialog()
+  return (shown, voided) =>
+    open((close) => <Confirmation {...shown} voided={voided} onClose={close} />)
 }
 
-function Confirmation(props: ConfirmButtonProps & { isVoid: boolean; onClose: () => void }) {
-  const { action, children, obstacle, onConfirm, isVoid, onClose } = props
+interface ConfirmationProps extends ConfirmButtonProps {
+  /** Aborts when the target changes. */
+  readonly voided: AbortSignal | undefined
+  readonly onClose: () => void
+}
+
+function Confirmation(props: ConfirmationProps) {
+  const { action, children, obstacle, onConfirm, voided, onClose } = props
+  const [isVoid, setVoid] = useState(false)
+  useLayoutEffect(() => {
+    if (voided?.aborted) setVoid(true)
+    voided?.addEventListener('abort', () => setVoid(true))
+  }, [])
   // The action itself changes its target.
   const [isRunning, setRunning] = useState(false)
   const confirm = async () => {

@@ -1,5 +1,6 @@
-import type { ComponentChildren } from 'preact'
-import { useId, useLayoutEffect, useRef } from 'preact/hooks'
+import { type ComponentChildren, createContext, Fragment } from 'preact'
+import { useContext, useId, useLayoutEffect, useRef, useState } from 'preact/hooks'
+import { ActionNotices } from './action.tsx'
 
 interface DialogProps {
   readonly title: string
@@ -37,5 +38,32 @@ export function Dialog({ title, onClose, wide, children }: DialogProps) {
       </header>
       {children}
     </dialog>
+  )
+}
+
+type RenderDialog = (close: () => void) => ComponentChildren
+
+const DialogContext = createContext<(render: RenderDialog) => void>(() => {})
+
+/** Returns a function that opens a dialog with the values of that moment. It needs {@link Dialogs} above it. */
+export const useDialog = (): ((render: RenderDialog) => void) => useContext(DialogContext)
+
+/** Owns the dialog of the page inside it, so that no change of the page's data closes that dialog. */
+export function Dialogs({ children }: { children: ComponentChildren }) {
+  const [current, setCurrent] = useState<{ readonly render: RenderDialog }>()
+  const [open] = useState(() => (render: RenderDialog) => setCurrent({ render }))
+  useLayoutEffect(() => {
+    const leave = () => setCurrent(undefined)
+    addEventListener('hashchange', leave)
+    return () => removeEventListener('hashchange', leave)
+  }, [])
+  // A slow action can end after the user has opened another dialog.
+  const close = () => setCurrent((last) => (last === current ? undefined : last))
+  return (
+    <DialogContext.Provider value={open}>
+      <ActionNotices />
+      {children}
+      {current && <Fragment key={current}>{current.render(close)}</Fragment>}
+    </DialogContext.Provider>
   )
 }

@@ -1,6 +1,7 @@
 import type { ComponentChildren, TargetedEvent } from 'preact'
 import { useEffect, useId, useLayoutEffect, useRef, useState } from 'preact/hooks'
-import { OUTCOME_UNKNOWN, OVERDUE_MS, useAction } from '../api.ts'
+import { OUTCOME_UNKNOWN, OVERDUE_MS } from '../api.ts'
+import { type Action, useAction } from './action.tsx'
 import { ErrorAlert } from './display.tsx'
 
 interface FieldProps {
@@ -133,7 +134,9 @@ interface FormProps {
   /** Label of the submit button, such as `Create topic`. */
   readonly action: string
   /** Thrown errors are shown in the form. */
-  readonly onSubmit: () => Promise<void> | void
+  readonly onSubmit: Action
+  /** A further button, whose progress and error replace those of the submission. */
+  readonly other?: { readonly action: string; readonly onClick: Action; readonly disabled: boolean }
   readonly disabled?: boolean
   /** Styles the action as destructive. */
   readonly dangerous?: boolean
@@ -156,8 +159,8 @@ function Overdue() {
 
 /** A form that disables its button while submitting and displays any error. */
 export function Form(props: FormProps) {
-  const { action, onSubmit, disabled, dangerous, inline, children } = props
-  const { run, isBusy, error } = useAction()
+  const { action, onSubmit, other, disabled, dangerous, inline, children } = props
+  const { run, isBusy, error } = useAction(action)
   const form = useRef<HTMLFormElement>(null)
   useLayoutEffect(() => {
     if (!error) return
@@ -173,6 +176,15 @@ export function Form(props: FormProps) {
   return (
     <form ref={form} class={inline ? 'inline' : undefined} aria-busy={isBusy} onSubmit={submit}>
       {children}
+      {other && (
+        <button
+          type="button"
+          disabled={other.disabled || isBusy}
+          onClick={() => run(other.onClick)}
+        >
+          {other.action}
+        </button>
+      )}
       {error && <ErrorAlert error={error} />}
       {isBusy && !inline && <Overdue />}
       <button type="submit" class={dangerous ? 'dangerous' : 'main'} disabled={disabled || isBusy}>

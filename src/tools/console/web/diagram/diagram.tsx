@@ -1,6 +1,7 @@
 import { useEffect, useState } from 'preact/hooks'
 import type { DiagramState } from '../../diagram/model.ts'
-import { get, useAction, useQuery } from '../api.ts'
+import { get, useQuery } from '../api.ts'
+import { useAction } from '../components/action.tsx'
 import { ErrorAlert, QueryStatus } from '../components/display.tsx'
 import { Activity } from './activity.tsx'
 import { ClusterMap } from './cluster-map.tsx'
@@ -62,7 +63,7 @@ export function Diagram({
     [query.routine, revision],
   )
   useEffect(() => pollWhileHidden(query.topics), [query.topics])
-  const { run, isBusy, error: failure } = useAction()
+  const { run, isBusy, error: failure } = useAction('Change of a node')
   const close = () => select(undefined)
   const onAction = (action: Promise<unknown>) => {
     close()

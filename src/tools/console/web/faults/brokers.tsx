@@ -1,7 +1,8 @@
 import { useState } from 'preact/hooks'
 import { parseFraction, parseMilliseconds } from '../../../../util/input-values.ts'
 import type { ClusterFault } from '../../cluster/faults.ts'
-import { get, post, useAction, useQuery } from '../api.ts'
+import { get, post, useQuery } from '../api.ts'
+import { useAction } from '../components/action.tsx'
 import { ConfirmButton } from '../components/confirm-button.tsx'
 import { ErrorAlert, Pending } from '../components/display.tsx'
 import { Form, Select, TextField } from '../components/form.tsx'
@@ -23,7 +24,7 @@ export function BrokersView({ faults }: { faults: readonly ClusterFault[] }) {
     [],
     POLL_MS,
   )
-  const { run, error: problem } = useAction()
+  const { run, error: problem } = useAction('Change of the cluster')
   const change = (path: string, body?: object) => post(path, body).finally(reload)
   const perform = (path: string, body?: object) => () => run(() => change(path, body))
   if (error?.code === 'NO_CLUSTER') return <SingleBroker />
@@ -89,6 +90,17 @@ function BrokerLine({
         <button type="button" aria-label={`Resume ${name}`} onClick={perform(`${at}/resume`)}>
           Resume
         </button>
+      )}
+      {state === 'failed' && (
+        <ConfirmButton
+          action="Restart"
+          to={name}
+          target={`${nodeId}`}
+          onConfirm={() => change(`${at}/stop`).then(() => change(`${at}/start`))}
+        >
+          Broker {nodeId} stops, and starts again with its data. If an injected fault has caused the
+          failure, stop that fault first.
+        </ConfirmButton>
       )}
       {(state === 'running' || state === 'failed') && (
         <>

@@ -1,4 +1,5 @@
 import { useState } from 'preact/hooks'
+import type { Capability } from '../../about.ts'
 import { post } from '../api.ts'
 import { Form, Select, TextField } from '../components/form.tsx'
 import type { Fault } from './kinds.ts'
@@ -12,13 +13,14 @@ const initial = Object.fromEntries(
 ) as Record<FieldName, string>
 
 interface FaultFormProps {
+  readonly has: readonly Capability[]
   /** Suggested values by field. */
   readonly known: Partial<Record<FieldName, readonly string[]>>
   readonly onAdded: (fault: Fault) => void
 }
 
 /** A form for any kind of fault, with all of its options. */
-export function FaultForm({ known, onAdded }: FaultFormProps) {
+export function FaultForm({ has, known, onAdded }: FaultFormProps) {
   const [kind, setKind] = useState<KindName>('error')
   const [values, setValues] = useState(initial)
   const set = (name: FieldName) => (value: string) => setValues({ ...values, [name]: value })
@@ -31,7 +33,7 @@ export function FaultForm({ known, onAdded }: FaultFormProps) {
         label="Fault type"
         value={kind}
         onValue={setKind}
-        options={kindOptions}
+        options={kindOptions.filter(([name]) => name !== 'certificate' || has.includes(name))}
         help={KINDS[kind].effect}
       />
       <div class="fault-fields">

@@ -1,5 +1,7 @@
 import { useRef, useState } from 'preact/hooks'
-import { get, request, useAction, useQuery } from '../api.ts'
+import type { About } from '../../about.ts'
+import { get, request, useQuery } from '../api.ts'
+import { useAction } from '../components/action.tsx'
 import { ErrorAlert, QueryStatus } from '../components/display.tsx'
 import { formatNumber } from '../components/format.ts'
 import { type Column, FitToRows, Table } from '../components/table.tsx'
@@ -42,11 +44,11 @@ function useFaults() {
 }
 
 /** Injects faults and shows how often each has fired. */
-export function FaultsView({ brokerIds }: { brokerIds: readonly number[] }) {
+export function FaultsView({ brokerIds, has }: About) {
   const [isCustomOpen, setCustomOpen] = useState(false)
   const { value, error, reload, added } = useFaults()
   const { value: known = { clients: [], topics: [] } } = useQuery(knownNames, [], NAMES_POLL_MS)
-  const { run, error: failure } = useAction()
+  const { run, error: failure } = useAction('Stop faults')
   const stop = (path: string) => run(() => request('DELETE', path, undefined).finally(reload))
   const faults = value ?? []
   const hasActive = faults.some(({ isActive }) => isActive)
@@ -84,7 +86,11 @@ export function FaultsView({ brokerIds }: { brokerIds: readonly number[] }) {
       <FaultPresets brokerIds={brokerIds} clients={known.clients} onAdded={added} />
       <details open={isCustomOpen} onToggle={(event) => setCustomOpen(event.currentTarget.open)}>
         <summary>Custom fault</summary>
-        <FaultForm known={{ clientId: known.clients, topic: known.topics }} onAdded={added} />
+        <FaultForm
+          has={has}
+          known={{ clientId: known.clients, topic: known.topics }}
+          onAdded={added}
+        />
       </details>
     </>
   )

@@ -28,7 +28,7 @@ export function FaultsPage({ place, about }: PageProps) {
         selected={selected}
         onSelect={(next) => navigate(linkTo(['faults', next]), { replace: true })}
       >
-        <Shown brokerIds={about.brokerIds} faults={about.faults} />
+        <Shown {...about} />
       </Tabs>
     </>
   )

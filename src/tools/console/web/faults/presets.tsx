@@ -1,5 +1,6 @@
 import { useState } from 'preact/hooks'
-import { post, useAction } from '../api.ts'
+import { post } from '../api.ts'
+import { useAction } from '../components/action.tsx'
 import { ConfirmButton } from '../components/confirm-button.tsx'
 import { ErrorAlert } from '../components/display.tsx'
 import { Select } from '../components/form.tsx'
@@ -32,7 +33,7 @@ export function FaultPresets({
   clients: readonly string[]
   onAdded: (fault: Fault) => void
 }) {
-  const { run, error } = useAction()
+  const { run, error } = useAction('Add fault')
   const [chosen, setClient] = useState<string>()
   // Other clients come and go, so only the user changes the selection.
   if (chosen === undefined && clients.length > 0) setClient(clients[0])

@@ -1,7 +1,12 @@
 import { useState } from 'preact/hooks'
-import { get, post, request, useAction, useQuery } from '../api.ts'
+import { listed } from '../../../../util/format.ts'
+import type { RestoreResult } from '../../../embedded/api/broker-content.ts'
+import { RESET_PREVIEW_PATH } from '../../../embedded/control/endpoint.ts'
+import type { ResetPreview } from '../../../embedded/control/routes/contents.ts'
+import { get, isPlayground, post, request, useQuery } from '../api.ts'
+import { useAction } from '../components/action.tsx'
 import { ConfirmButton } from '../components/confirm-button.tsx'
-import { ErrorAlert, QueryStatus } from '../components/display.tsx'
+import { ErrorAlert, Pending, QueryStatus } from '../components/display.tsx'
 import { Form, TextField } from '../components/form.tsx'
 import { formatCount } from '../components/format.ts'
 import { mayBeWritten } from '../topics/use-messages.ts'
@@ -23,27 +28,79 @@ groups:
 `
 
 /** Resets, snapshots and seeds the broker's data. */
-export function TestDataView() {
+export const TestDataView = () => (
+  <>
+    {/* The playground's clients and labs need their topics. */}
+    {!isPlayground() && <Resets />}
+    <h2>Load test data</h2>
+    <SeedForm />
+  </>
+)
+
+function SeedForm() {
   const [seed, setSeed] = useState(SAMPLE)
+  const [status, setStatus] = useState('')
+  const load = async () => {
+    setStatus('')
+    const ifLost = mayBeWritten("the seed's topics")
+    const { warnings = [] } = await post<{ warnings?: readonly string[] }>('/seed', seed, {
+      mediaType: 'application/yaml',
+      ifLost,
+    })
+    const baseline = isPlayground() ? [] : ['A reset now returns to all of the current data']
+    setStatus(`${['Seed loaded', ...warnings, ...baseline].join('. ')}.`)
+  }
+  return (
+    <Form action="Load" onSubmit={load}>
+      <TextField
+        label="Seed (YAML or JSON)"
+        lines={12}
+        value={seed}
+        onValue={setSeed}
+        help="Creates missing topics and appends the records."
+      />
+      <span aria-live="polite">{status}</span>
+    </Form>
+  )
+}
+
+/** Describes the contents that a reset would install. */
+function ResetEffect() {
+  const { value, error } = useQuery(
+    (signal) => get<ResetPreview>(RESET_PREVIEW_PATH, { signal }),
+    [],
+  )
+  if (value === undefined) return <Pending error={error} />
+  const { topics, groups } = value.restored
+  const kept = [
+    ...(topics.length > 0 ? [`${formatCount(topics.length, 'topic')} (${listed(topics)})`] : []),
+    ...(groups.length > 0 ? [`${formatCount(groups.length, 'group')} (${listed(groups)})`] : []),
+  ]
+  return (
+    <>
+      {kept.length === 0
+        ? 'All topics, records, groups and transactions are deleted.'
+        : `The data returns to its seeded state, with ${kept.join(' and ')}. All other topics, groups, records and offsets are deleted.`}{' '}
+      Faults are stopped, and clients stay connected. You can undo the reset, unless the disk is
+      full or a partition is offline.
+    </>
+  )
+}
+
+function Resets() {
   const [status, setStatus] = useState('')
   const { value, error, reload } = useQuery(
     (signal) => get<{ snapshots: readonly Snapshot[] }>('/snapshots', { signal }),
     [],
   )
-  const { run, isBusy, error: failure } = useAction()
+  const { run, isBusy, error: failure } = useAction('Take a snapshot')
   const perform = (path: string, message: string) => async () => {
     setStatus('')
-    await post(path).finally(reload)
+    const { undo } = await post<Partial<RestoreResult>>(path).finally(reload)
     // This also removes the error of an earlier action.
-    await run(() => setStatus(message))
-  }
-  const load = async () => {
-    setStatus('')
-    await post('/seed', seed, {
-      mediaType: 'application/yaml',
-      ifLost: mayBeWritten("the seed's topics"),
-    })
-    setStatus('Seed loaded. A reset restores this data.')
+    await run(() =>
+      setStatus(undo === 'impossible' ? `${message} This cannot be undone.` : message),
+    )
   }
   return (
     <>
@@ -53,15 +110,14 @@ export function TestDataView() {
           target="all data"
           onConfirm={perform('/reset?checkFaults=false', 'Reset complete. Clients stay connected.')}
         >
-          All topics, records, groups and transactions are deleted, and any seeds are loaded again.
-          Clients stay connected. You can undo the reset.
+          <ResetEffect />
         </ConfirmButton>
         <ConfirmButton
           action="Undo the last reset"
           target="all data"
           onConfirm={perform('/reset/undo', 'Reset undone.')}
         >
-          The data from before the last reset replaces the current data.
+          The data from before the last reset, restore or undo replaces the current data.
         </ConfirmButton>
         <button
           type="button"
@@ -77,16 +133,6 @@ export function TestDataView() {
       {value && value.snapshots.length > 0 && (
         <Snapshots snapshots={value.snapshots} perform={perform} reload={reload} />
       )}
-      <h2>Load test data</h2>
-      <Form action="Load" onSubmit={load}>
-        <TextField
-          label="Seed (YAML or JSON)"
-          lines={12}
-          value={seed}
-          onValue={setSeed}
-          help="Creates missing topics and appends the records."
-        />
-      </Form>
     </>
   )
 }

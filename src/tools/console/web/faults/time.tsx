@@ -1,6 +1,7 @@
 import { useState } from 'preact/hooks'
 import { parseMilliseconds } from '../../../../util/input-values.ts'
-import { get, post, useAction, useQuery } from '../api.ts'
+import { get, isPlayground, post, useQuery } from '../api.ts'
+import { useAction } from '../components/action.tsx'
 import { useConfirmation } from '../components/confirm-button.tsx'
 import { ErrorAlert, Pending } from '../components/display.tsx'
 import { Form, TextField } from '../components/form.tsx'
@@ -21,7 +22,7 @@ export function TimeView() {
     error,
     reload,
   } = useQuery((signal) => get<Clock>('/clock', { signal }), [], POLL_MS)
-  const { run, error: failure } = useAction()
+  const { run, error: failure } = useAction('Advance the clock')
   const confirm = useConfirmation()
   const [isConfirmed, setConfirmed] = useState(false)
   if (clock === undefined) return <Pending error={error} />
@@ -68,12 +69,21 @@ export function TimeView() {
           </Form>
         </>
       ) : (
-        <p class="explained">
-          The broker uses the system clock. To advance time manually and trigger session timeouts,
-          transaction timeouts and retention, start it with <code>samsa start --clock virtual</code>
-          , or <code>{"startBroker({ clock: 'virtual' })"}</code> in a test.
-        </p>
+        <ClockHint />
       )}
     </>
   )
 }
+
+const ClockHint = () =>
+  isPlayground() ? (
+    <p class="explained">
+      This is the playground's clock. Pause it or change its speed in the time bar.
+    </p>
+  ) : (
+    <p class="explained">
+      The broker uses the system clock. To advance time manually and trigger session timeouts,
+      transaction timeouts and retention, start it with <code>samsa start --clock virtual</code>, or{' '}
+      <code>{"startBroker({ clock: 'virtual' })"}</code> in a test.
+    </p>
+  )

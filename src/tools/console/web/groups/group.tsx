@@ -1,4 +1,3 @@
-import { useState } from 'preact/hooks'
 import {
   hasUnknownLag,
   totalLag,
@@ -9,6 +8,7 @@ import type { DiagnosedGroup } from '../../groups/routes.ts'
 import { type ApiError, get, request, useQuery } from '../api.ts'
 import { ProblemCard } from '../clients/problems.tsx'
 import { ConfirmButton } from '../components/confirm-button.tsx'
+import { useDialog } from '../components/dialog.tsx'
 import { EmptyState, ErrorAlert, Pending } from '../components/display.tsx'
 import { Findings } from '../components/findings.tsx'
 import { formatCount } from '../components/format.ts'
@@ -91,7 +91,7 @@ function Coordinator({ storedIn }: Pick<DiagnosedGroup, 'storedIn'>) {
 
 /** Shows the group's state, lag and actions. */
 function Head({ group, reload }: { group: DiagnosedGroup; reload: () => void }) {
-  const [isResetting, setResetting] = useState(false)
+  const open = useDialog()
   const { groupId, state, members, type, partitions, atMs } = group
   const total = totalLag(partitions)
   const unknown = partitions.find(hasUnknownLag)
@@ -101,10 +101,7 @@ function Head({ group, reload }: { group: DiagnosedGroup; reload: () => void }) 
     await request('DELETE', pathOf(groupId), { commits })
     navigate(linkTo(['groups']))
   }
-  const done = () => {
-    setResetting(false)
-    reload()
-  }
+  const reset = () => open((close) => <ResetDialog group={group} onClose={close} onDone={reload} />)
   return (
     <header class="group-head">
       <div>
@@ -124,7 +121,7 @@ function Head({ group, reload }: { group: DiagnosedGroup; reload: () => void }) 
         <LagChart history={group.lagHistory} lag={total} atMs={atMs} />
       )}
       <div class="tools">
-        <button type="button" onClick={() => setResetting(true)}>
+        <button type="button" onClick={reset}>
           Reset offsets
         </button>
         <ConfirmButton
@@ -141,14 +138,6 @@ function Head({ group, reload }: { group: DiagnosedGroup; reload: () => void }) 
           <code>{type === 'share' && 'share.'}auto.offset.reset</code>.
         </ConfirmButton>
       </div>
-      {isResetting && (
-        <ResetDialog
-          group={group}
-          topics={[...new Set(partitions.map(({ topic }) => topic))]}
-          onClose={() => setResetting(false)}
-          onDone={done}
-        />
-      )}
     </header>
   )
 }

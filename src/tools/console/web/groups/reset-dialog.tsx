@@ -3,13 +3,14 @@ import { parseInteger, parsePartitions } from '../../../../util/input-values.ts'
 import type { GroupDetail } from '../../../diagnostics/diagnosis/evidence/group-detail.ts'
 import { parseTime } from '../../../record-io/values/position-text.ts'
 import type { ResetPlan, ResetStep } from '../../groups/reset.ts'
-import { type ApiError, post, postQuery, useQuestion } from '../api.ts'
+import { type ApiError, get, post, postQuery, useQuery, useQuestion } from '../api.ts'
 import { Dialog } from '../components/dialog.tsx'
 import { Form, Select, TextField } from '../components/form.tsx'
 import { formatTimestamp, formatZone } from '../components/format.ts'
 
 import { Warnings } from '../topics/warnings.tsx'
 
+const POLL_MS = 1000
 const TARGETS = [
   ['earliest', 'Earliest offset'],
   ['latest', 'Latest offset'],
@@ -20,14 +21,15 @@ type Target = (typeof TARGETS)[number][0]
 
 interface ResetDialogProps {
   readonly group: GroupDetail
-  readonly topics: readonly string[]
   readonly onClose: () => void
   readonly onDone: () => void
 }
 
 /** Resets a group's offsets in two steps: preview, then apply. */
-export function ResetDialog({ group, topics, onClose, onDone }: ResetDialogProps) {
-  const { groupId, members } = group
+export function ResetDialog({ group, onClose, onDone }: ResetDialogProps) {
+  const { groupId } = group
+  const path = `api/groups/${encodeURIComponent(groupId)}`
+  const topics = [...new Set(group.partitions.map(({ topic }) => topic))]
   const [topic, setTopic] = useState(topics[0] ?? '')
   const [partitions, setPartitions] = useState('')
   const [to, setTo] = useState<Target>('earliest')
@@ -37,11 +39,10 @@ export function ResetDialog({ group, topics, onClose, onDone }: ResetDialogProps
   const question = useQuestion([topic, partitions, to, offset, time])
   const plan = preview?.question === question ? preview.plan : undefined
   const steps = plan?.steps
-  const path = `api/groups/${encodeURIComponent(groupId)}`
-  const submit = async () => {
+  const submit = async (signal: AbortSignal) => {
     if (plan === undefined) {
       const body = planRequest({ topic, partitions, to, offset, time })
-      setPreview({ question, plan: await postQuery<ResetPlan>(`${path}/plan`, body) })
+      setPreview({ question, plan: await postQuery<ResetPlan>(`${path}/plan`, body, { signal }) })
       return
     }
     const changes = plan.steps.map(({ partition, from, to }) => ({ partition, from, to }))
@@ -50,6 +51,7 @@ export function ResetDialog({ group, topics, onClose, onDone }: ResetDialogProps
       throw error
     })
     onDone()
+    onClose()
   }
   return (
     <Dialog title={`Reset offsets of ${groupId}`} onClose={onClose}>
@@ -58,12 +60,7 @@ export function ResetDialog({ group, topics, onClose, onDone }: ResetDialogProps
         dangerous={steps !== undefined}
         onSubmit={submit}
       >
-        {members.length > 0 && (
-          <p>
-            Offsets can be reset only while the group has no members. Stop these clients first:{' '}
-            {members.map(({ clientId }) => clientId).join(', ')}.
-          </p>
-        )}
+        <ActiveMembers path={path} group={group} />
         <TextField label="Topic" value={topic} onValue={setTopic} suggestions={topics} required />
         <TextField
           label="Partitions"
@@ -78,6 +75,18 @@ export function ResetDialog({ group, topics, onClose, onDone }: ResetDialogProps
         <Warnings warnings={steps?.flatMap(({ warning }) => warning ?? []) ?? []} />
       </Form>
     </Dialog>
+  )
+}
+
+/** Follows the group, because the user stops its members while the dialog is open. */
+function ActiveMembers({ path, group }: { path: string; group: GroupDetail }) {
+  const { value = group } = useQuery((signal) => get<GroupDetail>(path, { signal }), [], POLL_MS)
+  if (value.members.length === 0) return null
+  return (
+    <p>
+      Offsets can be reset only while the group has no members. Stop these clients first:{' '}
+      {value.members.map(({ clientId }) => clientId).join(', ')}.
+    </p>
   )
 }
 

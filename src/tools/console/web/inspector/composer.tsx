@@ -15,7 +15,9 @@ import { ExchangeView } from './details.tsx'
 import { useReference } from './frame.tsx'
 import { Fields } from './value-field.tsx'
 
-const DELETING_APIS = ['DeleteTopics', 'DeleteRecords', 'AlterConfigs', 'IncrementalAlterConfigs']
+/** The APIs that only read or add data. Any other one needs a confirmation. */
+const HARMLESS_API =
+  /Describe|^(List|Get|Find|Read)|^(ApiVersions|Fetch|OffsetFetch|Metadata|OffsetForLeaderEpoch|Produce|CreateTopics)$/
 
 /** Initial contents of the request editor. */
 export interface Draft {
@@ -34,9 +36,9 @@ export function Composer({ draft }: { draft: Draft }) {
   const send: RequestFormProps['onSend'] = async (request) => {
     const { api } = request
     const onConfirm = async () => setResponse(await post('api/requests', { ...request, broker }))
-    if (!DELETING_APIS.includes(api)) return onConfirm()
+    if (HARMLESS_API.test(api)) return onConfirm()
     const children =
-      'This request can delete records. The broker processes it like any client request.'
+      'This request can change or delete data. The broker processes it like any client request.'
     confirm({ action: `Send ${api}`, target: api, children, onConfirm })
   }
   return (

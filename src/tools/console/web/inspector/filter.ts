@@ -13,7 +13,7 @@ export const CRITERIA: Readonly<Record<string, string>> = {
 
 /** Filter term that excludes replica fetches and requests to controllers. */
 export const EXCLUDE_NODES =
-  '-client:/^(broker-\\d+-fetcher-|raft-client-\\d+$|(broker|controller)-\\d+-to-controller$)/'
+  '-client:/^(broker-\\d+-(fetcher-|shutdown$)|raft-client-\\d+$|(broker|controller)-\\d+-to-controller$)/'
 
 /** Adds {@link EXCLUDE_NODES}, unless the filter selects only APIs that nodes and clients do not share. */
 export function excludeNodes(filter: string): string {

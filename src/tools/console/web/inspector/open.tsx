@@ -40,15 +40,19 @@ export function OpenPage(initial: BytesInput) {
 const CHUNK_BYTES = 4 * 2 ** 20
 
 /** @throws ApiError */
-async function upload(content: File): Promise<OpenedFile> {
+async function upload(content: File, signal: AbortSignal): Promise<OpenedFile> {
   let opened: OpenedFile | undefined
   for (let at = 0; opened === undefined || at < content.size; at += CHUNK_BYTES) {
-    opened = await postQuery<OpenedFile>('api/exchanges/open', {
-      base64: await base64Of(content.slice(at, at + CHUNK_BYTES)),
-      name: content.name,
-      file: opened?.file,
-      hasMore: at + CHUNK_BYTES < content.size,
-    })
+    opened = await postQuery<OpenedFile>(
+      'api/exchanges/open',
+      {
+        base64: await base64Of(content.slice(at, at + CHUNK_BYTES)),
+        name: content.name,
+        file: opened?.file,
+        hasMore: at + CHUNK_BYTES < content.size,
+      },
+      { signal },
+    )
   }
   return opened
 }
@@ -78,9 +82,9 @@ export function FileNote({ file }: { file: string }) {
 function CaptureForm() {
   const [file, setFile] = useState<File>()
   const [notes, setNotes] = useState<readonly string[]>([])
-  const open = async () => {
+  const open = async (signal: AbortSignal) => {
     setNotes([])
-    const opened = await upload(file!)
+    const opened = await upload(file!, signal)
     setNotes(opened.exchanges === 0 ? ['The file contains no Kafka traffic.', ...opened.notes] : [])
     if (opened.exchanges > 0) navigate(linkTo(['inspector'], { file: opened.file }))
   }
@@ -108,10 +112,10 @@ function BytesForm({
 }: BytesInput & { onSections: (found: readonly PastedSection[]) => void }) {
   const [text, setText] = useState(initial.hex ?? '')
   const [answers, setAnswers] = useState(initial.answers ?? '')
-  const explain = async () => {
+  const explain = async (signal: AbortSignal) => {
     const body = { text, ...(answers.trim() !== '' && { answers: answers.trim() }) }
     onSections([])
-    onSections(await postQuery<readonly PastedSection[]>('api/bytes', body))
+    onSections(await postQuery<readonly PastedSection[]>('api/bytes', body, { signal }))
   }
   return (
     <Form action="Decode bytes" onSubmit={explain} disabled={text.trim() === ''}>

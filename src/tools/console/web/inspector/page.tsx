@@ -1,10 +1,11 @@
 import type { ComponentChildren } from 'preact'
 import { useEffect, useMemo, useState } from 'preact/hooks'
-import { request, useAction } from '../api.ts'
+import { isPlayground, request } from '../api.ts'
+import { useAction } from '../components/action.tsx'
 import { EmptyState, ErrorAlert, Pending } from '../components/display.tsx'
 import { Split } from '../components/split.tsx'
 import type { PageProps } from '../location.ts'
-import { linkTo, navigate } from '../location.ts'
+import { linkTo, navigate, numberIn } from '../location.ts'
 import { AutocompleteField } from './autocomplete.tsx'
 import { CaptureGaps, EvictionNote } from './capture.tsx'
 import { Composer, EditExchange } from './composer.tsx'
@@ -21,9 +22,7 @@ export function InspectorPage({ place, about }: PageProps) {
   const [first, second] = place.path
   const { api, version, file } = place.query
   if (first === 'new') {
-    return (
-      <Composer draft={{ api, version: version === undefined ? undefined : Number(version) }} />
-    )
+    return <Composer draft={{ api, version: numberIn(version) }} />
   }
   if (first === 'open')
     return <OpenPage key={place.query.hex} hex={place.query.hex} answers={place.query.answers} />
@@ -192,7 +191,7 @@ function Tools(props: ToolsProps) {
 }
 
 function ClearButton({ onCleared }: { onCleared: () => void }) {
-  const { run, error } = useAction()
+  const { run, error } = useAction('Clear')
   const clear = () => request('DELETE', 'api/exchanges', undefined).then(onCleared)
   return (
     <>
@@ -226,16 +225,26 @@ function FilterField({ filter, exchanges, onFilter }: FilterFieldProps) {
   )
 }
 
+const ClientHint = ({ kafka }: { kafka: string }) => (
+  <>
+    <p>
+      The capture is running. Connect a client to <code>{kafka}</code> to see each request and
+      response, decoded byte by byte.
+    </p>
+    <p>
+      For a quick test, run <code>kcat -b {kafka} -L</code>
+    </p>
+  </>
+)
+
 const NoRequests = ({ filter, kafka, children }: Omit<ResultsProps, 'exchanges' | 'hasRoutine'>) =>
   filter === '' ? (
     <EmptyState title="No requests captured yet">
-      <p>
-        The capture is running. Connect a client to <code>{kafka}</code> to see each request and
-        response, decoded byte by byte.
-      </p>
-      <p>
-        For a quick test, run <code>kcat -b {kafka} -L</code>
-      </p>
+      {isPlayground() ? (
+        <p>The capture is running. Send a record or run a step to see its requests.</p>
+      ) : (
+        <ClientHint kafka={kafka} />
+      )}
       {children}
     </EmptyState>
   ) : (

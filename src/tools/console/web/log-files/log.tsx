@@ -1,6 +1,6 @@
 import { useState } from 'preact/hooks'
 import type { CleanupForecast } from '../../log-files/cleanup-forecast.ts'
-import type { LogDetail } from '../../log-files/log-detail.ts'
+import type { RevisedLogDetail } from '../../log-files/routes.ts'
 import { get, useQuery } from '../api.ts'
 import { ErrorAlert, Pending, PropertyList, Tag } from '../components/display.tsx'
 import { formatBytes, formatTimestamp, formatZone } from '../components/format.ts'
@@ -10,7 +10,7 @@ import { linkTo } from '../location.ts'
 import { Files } from './files.tsx'
 import { Segment } from './segment.tsx'
 
-type SegmentView = LogDetail['segments'][number]
+type SegmentView = RevisedLogDetail['segments'][number]
 
 const POLL_MS = 3000
 const TABS = [
@@ -59,7 +59,7 @@ interface LogPageProps {
 export function LogPage({ nodeId, name, offset }: LogPageProps) {
   const path = `api/log-files/${nodeId}/${encodeURIComponent(name)}`
   const { value: log, error } = useQuery(
-    (signal) => get<LogDetail>(path, { signal }),
+    (signal) => get<RevisedLogDetail>(path, { signal }),
     [path],
     POLL_MS,
   )
@@ -67,9 +67,12 @@ export function LogPage({ nodeId, name, offset }: LogPageProps) {
   const [chosen, setChosen] = useState<number>()
   if (!log) return <Pending error={error} />
   const { segments, offsets, epochs } = log
-  const wanted =
-    chosen ?? segments.findLast(({ baseOffset }) => baseOffset <= (offset ?? Infinity))?.baseOffset
-  const index = segments.findIndex(({ baseOffset }) => baseOffset === wanted)
+  // Compaction merges a segment into an earlier one, and retention deletes the first ones.
+  const wanted = chosen ?? offset ?? Infinity
+  const index = Math.max(
+    0,
+    segments.findLastIndex(({ baseOffset }) => baseOffset <= wanted),
+  )
   const segment = segments[index]
   return (
     <>
@@ -96,6 +99,7 @@ export function LogPage({ nodeId, name, offset }: LogPageProps) {
         ) : (
           <Segment
             path={`${path}/segments/${segment?.baseOffset ?? 0}`}
+            revision={segment?.revision ?? 0}
             offset={chosen === undefined ? offset : undefined}
             size={segment?.bytes ?? 0}
             isActive={segment?.isActive ?? true}

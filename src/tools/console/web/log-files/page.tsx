@@ -6,7 +6,7 @@ import { SearchField } from '../components/form.tsx'
 import { formatBytes } from '../components/format.ts'
 import { type Column, Table } from '../components/table.tsx'
 import type { PageProps } from '../location.ts'
-import { linkTo } from '../location.ts'
+import { linkTo, numberIn } from '../location.ts'
 import { LogPage } from './log.tsx'
 
 const POLL_MS = 3000
@@ -59,7 +59,7 @@ export function LogFilesPage({ place }: PageProps) {
       key={`${home.nodeId}/${name}/${offset}`}
       nodeId={home.nodeId}
       name={name}
-      offset={offset === undefined ? undefined : Number(offset)}
+      offset={numberIn(offset)}
     />
   )
 }

@@ -40,6 +40,8 @@ const columns: readonly Column<BatchView>[] = [
 
 interface SegmentProps {
   readonly path: string
+  /** Changes when the positions of the batches do. */
+  readonly revision: number
   /** Offset to select initially. */
   readonly offset: number | undefined
   /** Current segment size in bytes. */
@@ -53,7 +55,9 @@ interface SegmentProps {
 const MARGIN = 100
 
 /** Shows the batches of a segment and the bytes of the selected batch. */
-export function Segment({ path, offset, size, isActive, children }: SegmentProps) {
+export function Segment(props: SegmentProps) {
+  const { revision, offset, size, isActive, children } = props
+  const path = `${props.path}?revision=${revision}`
   const { batches, broken, isLoaded, error, more } = useBatches(path, offset, size)
   const [chosen, setChosen] = useState<{ path: string; position: number }>()
   const wanted =
@@ -91,7 +95,7 @@ export function Segment({ path, offset, size, isActive, children }: SegmentProps
       {position === undefined ? (
         <p>{isActive && isLoaded && size === 0 ? 'This segment is empty.' : ''}</p>
       ) : (
-        <Batch path={`${path}/${position}`} />
+        <Batch path={`${props.path}/${position}?revision=${revision}`} />
       )}
     </Split>
   )

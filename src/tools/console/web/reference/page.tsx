@@ -6,7 +6,7 @@ import { EmptyState, InlineMarkdown, Pending, Tag } from '../components/display.
 import { SearchField } from '../components/form.tsx'
 import { GlossaryText } from '../components/glossary-text.tsx'
 import type { PageProps } from '../location.ts'
-import { linkTo, navigate } from '../location.ts'
+import { linkTo, navigate, numberIn } from '../location.ts'
 import { ApiPage } from './api-page.tsx'
 import { Glossary, RequestFlows } from './basics.tsx'
 import { Labs } from './labs.tsx'
@@ -33,7 +33,7 @@ const PARTS: Readonly<Record<string, ReferencePart>> = {
 export function ReferencePage({ place }: PageProps) {
   const [name = ''] = place.path
   const search = place.query.search ?? ''
-  const version = place.query.version === undefined ? undefined : Number(place.query.version)
+  const version = numberIn(place.query.version)
   const part = Object.hasOwn(PARTS, name) ? PARTS[name] : undefined
   if (part === undefined) return <ApiPage name={name} version={version} />
   return (

@@ -2,9 +2,9 @@ import { useState } from 'preact/hooks'
 import type { SchemaType } from '../../../schema-registry/model.ts'
 import type { CompatibilityVerdict } from '../../../schema-registry/registry.ts'
 import type { SchemaDetail } from '../../schemas/routes.ts'
-import { ApiError, post, postQuery, toApiError, useQuery } from '../api.ts'
-import { Dialog } from '../components/dialog.tsx'
-import { ErrorAlert, Pending } from '../components/display.tsx'
+import { post, postQuery, useQuery } from '../api.ts'
+import { Dialog, useDialog } from '../components/dialog.tsx'
+import { Pending } from '../components/display.tsx'
 import { Form, Select, TextField } from '../components/form.tsx'
 import { linkTo, navigate } from '../location.ts'
 
@@ -34,14 +34,15 @@ interface RegisterProps {
 
 /** Opens a dialog that checks and registers a schema. */
 export function RegisterButton(props: RegisterProps) {
-  const [isOpen, setOpen] = useState(false)
+  const open = useDialog()
   return (
-    <>
-      <button type="button" class="main" onClick={() => setOpen(true)}>
-        {props.action}
-      </button>
-      {isOpen && <RegisterDialog {...props} onClose={() => setOpen(false)} />}
-    </>
+    <button
+      type="button"
+      class="main"
+      onClick={() => open((close) => <RegisterDialog {...props} onClose={close} />)}
+    >
+      {props.action}
+    </button>
   )
 }
 
@@ -68,10 +69,7 @@ const draftOf = ({ subject, schemaType, text, references }: SchemaDetail): Draft
 
 function RegisterForm({ initial, onDone }: { initial: Draft; onDone: () => void }) {
   const [draft, setDraft] = useState(initial)
-  const [checked, setChecked] = useState<{
-    draft: Draft
-    result: CompatibilityVerdict | ApiError
-  }>()
+  const [checked, setChecked] = useState<{ draft: Draft; result: CompatibilityVerdict }>()
   const { subject: typedSubject, ...body } = draft
   // An existing subject is used as it is.
   const subject = initial.subject || typedSubject.trim()
@@ -80,18 +78,28 @@ function RegisterForm({ initial, onDone }: { initial: Draft; onDone: () => void 
     value: draft[name],
     onValue: (value: Draft[K]) => setDraft({ ...draft, [name]: value }),
   })
-  const check = async () => {
-    const result = await postQuery<CompatibilityVerdict>(`${path}/check`, body).catch(toApiError)
+  const check = async (signal: AbortSignal) => {
+    setChecked(undefined)
+    const result = await postQuery<CompatibilityVerdict>(`${path}/check`, body, { signal })
     setChecked({ draft, result })
   }
   const register = async () => {
+    if (subject === '') throw new TypeError('Enter a subject, such as orders-value.')
     setChecked(undefined)
     const { version } = await post<{ version: number }>(`${path}/register`, body)
     navigate(linkTo(['schemas', subject], { version }))
     onDone()
   }
   return (
-    <Form action="Register" onSubmit={register}>
+    <Form
+      action="Register"
+      onSubmit={register}
+      other={{
+        action: 'Check compatibility',
+        onClick: check,
+        disabled: subject === '' || draft.schema === '',
+      }}
+    >
       <div class="schema-choice">
         <TextField
           label="Subject"
@@ -109,16 +117,12 @@ function RegisterForm({ initial, onDone }: { initial: Draft; onDone: () => void 
         help="One NAME=SUBJECT:VERSION per line. NAME is an Avro type, a Protobuf import or a $ref."
         {...bind('references')}
       />
-      <button type="button" disabled={subject === '' || draft.schema === ''} onClick={check}>
-        Check compatibility
-      </button>
       {checked?.draft === draft && <Verdict of={checked.result} />}
     </Form>
   )
 }
 
-function Verdict({ of }: { of: CompatibilityVerdict | ApiError }) {
-  if (of instanceof ApiError) return <ErrorAlert error={of} />
+function Verdict({ of }: { of: CompatibilityVerdict }) {
   return (
     <ul class="findings" aria-label="Compatibility check" aria-live="polite">
       <li class={of.isCompatible ? 'good' : 'bad'}>

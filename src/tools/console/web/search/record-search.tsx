@@ -1,6 +1,7 @@
 import { useState } from 'preact/hooks'
 import type { TopicDetail } from '../../topics/topic-views.ts'
 import { get, useQuery } from '../api.ts'
+import { useDialog } from '../components/dialog.tsx'
 import { EmptyState, ErrorAlert, Pending } from '../components/display.tsx'
 import { Split } from '../components/split.tsx'
 import { MessageDetail } from '../topics/message-detail.tsx'
@@ -23,7 +24,11 @@ export function RecordSearch({ form, kafka }: { form: SearchForm; kafka: string 
   const rows = results?.rows ?? []
   const [[from, to], setVisible] = useState([0, 0])
   const groups = useRecordGroups([...rows.slice(from, to), ...(selected ? [selected] : [])])
-  const [draft, setDraft] = useState<Draft>()
+  const open = useDialog()
+  const edit = (draft: Draft) =>
+    open((close) => (
+      <EditDialog topic={selected!.topic} draft={draft} onClose={close} onProduced={restart} />
+    ))
   const omitted = results?.selection.omitted ?? []
   if (results?.selection.topics.length === 0 && omitted.length === 0) {
     return <EmptyState title={form.topics ? `No topics match "${form.topics}"` : 'No topics yet'} />
@@ -56,20 +61,12 @@ export function RecordSearch({ form, kafka }: { form: SearchForm; kafka: string 
               ['Topic', <a href={recordLink(selected)}>{selected.topic}</a>],
               ...groupProperties({ record: selected, groups }),
             ]}
-            onEdit={setDraft}
+            onEdit={edit}
             onClose={() => setSelected(undefined)}
           />
         )}
       </Split>
       <Footnote omitted={omitted} />
-      {selected && draft && (
-        <EditDialog
-          topic={selected.topic}
-          draft={draft}
-          onClose={() => setDraft(undefined)}
-          onProduced={restart}
-        />
-      )}
     </>
   )
 }

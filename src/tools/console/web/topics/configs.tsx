@@ -2,7 +2,7 @@ import { useState } from 'preact/hooks'
 import type { TopicConfig, TopicDetail } from '../../topics/topic-views.ts'
 import { post, toApiError } from '../api.ts'
 import { ConfigValue } from '../components/config-value.tsx'
-import { Dialog } from '../components/dialog.tsx'
+import { Dialog, useDialog } from '../components/dialog.tsx'
 import { Tag } from '../components/display.tsx'
 import { Form, SearchField, TextField } from '../components/form.tsx'
 import { type Column, Table } from '../components/table.tsx'
@@ -54,11 +54,15 @@ interface ConfigsProps {
 export function Configs({ detail, reload }: ConfigsProps) {
   const [search, setSearch] = useState('')
   const [selected, setSelected] = useState<string>()
-  const [isChanging, setChanging] = useState(false)
+  const open = useDialog()
   const shown = detail.configs
     .filter(({ name }) => name.includes(search.trim().toLowerCase()))
     .sort((a, b) => Number(isOwn(b.source)) - Number(isOwn(a.source)) || byName(a, b))
   const chosen = shown.find(({ name }) => name === selected)
+  const change = (config: TopicConfig) =>
+    open((close) => (
+      <ChangeConfig detail={detail} config={config} reload={reload} onClose={close} />
+    ))
   return (
     <>
       <div class="tools">
@@ -68,7 +72,7 @@ export function Configs({ detail, reload }: ConfigsProps) {
           value={search}
           onValue={setSearch}
         />
-        <button type="button" disabled={!chosen} onClick={() => setChanging(true)}>
+        <button type="button" disabled={!chosen} onClick={() => change(chosen!)}>
           Change {chosen?.name}
         </button>
       </div>
@@ -80,51 +84,44 @@ export function Configs({ detail, reload }: ConfigsProps) {
         keyOf={({ name }) => name}
         selected={chosen ? shown.indexOf(chosen) : -1}
         onSelect={(index) => setSelected(shown[index]?.name)}
-        onOpen={() => setChanging(true)}
+        onOpen={(index) => change(shown[index]!)}
       />
-      {isChanging && chosen && (
-        <ChangeConfig
-          detail={detail}
-          config={chosen}
-          onClose={() => {
-            setChanging(false)
-            reload()
-          }}
-        />
-      )}
     </>
   )
 }
 
-interface ChangeProps {
-  readonly detail: TopicDetail
+interface ChangeProps extends ConfigsProps {
   readonly config: TopicConfig
   readonly onClose: () => void
 }
 
 function ChangeConfig(props: ChangeProps) {
-  const [{ detail, config }] = useState(props)
+  const { detail, config } = props
   const [value, setValue] = useState(config.value ?? '')
   const [risky, setRisky] = useState<{ to: string | null; warning: string }>()
-  const change = async (to: string | null, acceptDataLoss = false) => {
-    const query = { topicId: detail.topicId, acceptDataLoss }
-    try {
-      await post(
-        `api/topics/${encodeURIComponent(detail.name)}/configs`,
-        { [config.name]: to },
-        { query },
-      )
-      props.onClose()
-    } catch (error) {
-      const { code, message } = toApiError(error)
-      if (code !== 'DATA_LOSS') throw error
-      setRisky({ to, warning: message })
+  const change =
+    (to: string | null, acceptDataLoss = false) =>
+    async (signal: AbortSignal) => {
+      const query = { topicId: detail.topicId, acceptDataLoss }
+      try {
+        await post(
+          `api/topics/${encodeURIComponent(detail.name)}/configs`,
+          { [config.name]: to },
+          { query },
+        )
+        props.reload()
+        props.onClose()
+      } catch (error) {
+        const { code, message } = toApiError(error)
+        if (code !== 'DATA_LOSS') throw error
+        signal.throwIfAborted()
+        setRisky({ to, warning: message })
+      }
     }
-  }
   if (risky) {
     return (
       <Dialog key="confirmation" title="Allow records to be deleted?" onClose={props.onClose}>
-        <Form action="Change anyway" dangerous onSubmit={() => change(risky.to, true)}>
+        <Form action="Change anyway" dangerous onSubmit={change(risky.to, true)}>
           <div>
             <code>{config.name}</code> changes from <ConfigValue {...config} /> to{' '}
             {risky.to === null ? (
@@ -141,10 +138,10 @@ function ChangeConfig(props: ChangeProps) {
   return (
     <Dialog title={config.name} onClose={props.onClose}>
       {config.documentation && <p>{config.documentation}</p>}
-      <Form action="Set" onSubmit={() => change(value.trim())}>
+      <Form action="Set" onSubmit={change(value.trim())}>
         <TextField label="Value" value={value} onValue={setValue} />
       </Form>
-      {isOwn(config.source) && <Form action="Reset to default" onSubmit={() => change(null)} />}
+      {isOwn(config.source) && <Form action="Reset to default" onSubmit={change(null)} />}
     </Dialog>
   )
 }

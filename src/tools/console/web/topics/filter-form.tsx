@@ -37,21 +37,33 @@ interface FilterFormProps {
   readonly children?: ComponentChildren
 }
 
+/** Holds the conditions as they are typed, and reports them after a pause. */
+function useDrafts({ conditions, onChange }: FilterFormProps) {
+  const [drafts, setDrafts] = useState(conditions.length > 0 ? conditions : [NEW])
+  const apply = () => {
+    const complete = drafts.filter(isComplete)
+    if (JSON.stringify(complete) !== JSON.stringify(conditions)) onChange(complete)
+  }
+  useEffect(() => {
+    const timer = setTimeout(apply, SETTLED_MS)
+    return () => clearTimeout(timer)
+  }, [drafts, conditions])
+  // The button that receives the focus must act on the filter as it is shown.
+  const onFocusOut = ({ currentTarget, relatedTarget }: FocusEvent) => {
+    if (!(currentTarget as Element).contains(relatedTarget as Node | null)) apply()
+  }
+  return { drafts, setDrafts, onFocusOut }
+}
+
 /** Edits the conditions that a message must all match. The first row cannot be removed. */
 export function FilterForm(props: FilterFormProps) {
-  const { conditions, onChange, placeholder = 'Filter records', children } = props
-  const [drafts, setDrafts] = useState(conditions.length > 0 ? conditions : [NEW])
-  useEffect(() => {
-    const complete = drafts.filter(isComplete)
-    if (JSON.stringify(complete) === JSON.stringify(conditions)) return
-    const timer = setTimeout(() => onChange(complete), SETTLED_MS)
-    return () => clearTimeout(timer)
-  }, [drafts])
+  const { placeholder = 'Filter records', children } = props
+  const { drafts, setDrafts, onFocusOut } = useDrafts(props)
   const change = (at: number, by: Partial<Condition>) =>
     setDrafts(drafts.map((each, i) => (i === at ? { ...each, ...by } : each)))
   const remove = (at: number) => setDrafts(drafts.filter((_, i) => i !== at))
   return (
-    <section class="filter" aria-label="Filter">
+    <section class="filter" aria-label="Filter" onFocusOut={onFocusOut}>
       {drafts.map(({ place, name = '', operator, text = '' }, i) => (
         <div class="tools" key={i}>
           <Select

@@ -1,5 +1,4 @@
 import { useState } from 'preact/hooks'
-import type { LineChunk } from '../../../../util/text.ts'
 import {
   flagOf,
   OPTION_VALUES,
@@ -14,7 +13,7 @@ import type {
   ImportResult,
   UnclearFile,
 } from '../../topics/import-route.ts'
-import { ApiError, post, postQuery, toApiError, useQuestion } from '../api.ts'
+import { ApiError, post, postQuery, postWrite, toApiError, useQuestion } from '../api.ts'
 import { Dialog } from '../components/dialog.tsx'
 import { Checkbox, Form, Select, TextField } from '../components/form.tsx'
 import { formatCount, formatNumber } from '../components/format.ts'
@@ -39,8 +38,21 @@ type Stage =
   | { readonly name: 'ready'; readonly result: CheckedFile }
   | { readonly name: 'done'; readonly warnings: readonly string[] }
 
+interface ImportProps {
+  readonly topic: string
+  readonly onImported: () => void
+  readonly onClose: () => void
+}
+
+/** A file with its target. The signal stops the requests for it. */
+interface Upload {
+  readonly topic: string
+  readonly file: File
+  readonly signal: AbortSignal
+}
+
 /** Imports a data file. It shows the first records before it writes any. */
-export function Import({ topic, onClose }: { topic: string; onClose: () => void }) {
+export function Import({ topic, onImported, onClose }: ImportProps) {
   const [file, setFile] = useState<File>()
   const [options, setOptions] = useState<RowOptions>({})
   const [choices, setChoices] = useState(DEFAULT_CHOICES)
@@ -62,19 +74,21 @@ export function Import({ topic, onClose }: { topic: string; onClose: () => void 
     setOptions({})
     setReached(undefined)
   }
-  const check = async () => {
-    const result = await checkFile(topic, file!, settings)
+  const check = async (signal: AbortSignal) => {
+    const result = await checkFile({ topic, file: file!, signal }, settings)
     setStage('readings' in result ? { name: 'unclear', result } : { name: 'ready', result })
   }
-  const produce = async () => {
-    const body = { ...settings, resume: resume || undefined }
-    const { count, warnings } = isLarge(file!)
-      ? await importChunks(topic, file!, partitionByKey, resume, setStatus)
-      : await sendFile<CheckedFile>(topic, file!, body)
-    setStatus(
-      `${resume ? 'Produced the rest of' : 'Produced'} ${formatCount(count, 'record')} to ${topic}.`,
-    )
+  const produce = async (signal: AbortSignal) => {
+    const upload = { topic, file: file!, signal }
+    const { count, warnings } = await (isLarge(file!)
+      ? importChunks(upload, partitionByKey, resume, setStatus)
+      : importFile(upload, { ...settings, resume: resume || undefined }, setStatus)
+    ).finally(() => setStatus(''))
+    const outcome = `${resume ? 'Produced the rest of' : 'Produced'} ${formatCount(count, 'record')} to ${topic}.`
+    setStatus(outcome)
     setStage({ name: 'done', warnings })
+    if (!signal.aborted) onImported()
+    return outcome
   }
   const submits = {
     unchecked: { action: 'Preview', onSubmit: check },
@@ -189,9 +203,12 @@ const Readings = ({
   </div>
 )
 
-function shortened(shown: Shown): string {
+function ShownData({ of: shown }: { of: Shown }) {
+  if (shown === null) return <span class="aside">none (null)</span>
   const text = typeof shown === 'string' ? shown : JSON.stringify(shown)
-  return text.length > MAX_SHOWN_LENGTH ? `${text.slice(0, MAX_SHOWN_LENGTH)}…` : text
+  return (
+    <code>{text.length > MAX_SHOWN_LENGTH ? `${text.slice(0, MAX_SHOWN_LENGTH)}…` : text}</code>
+  )
 }
 
 /** @param isPartial whether only the start of the file was read */
@@ -205,36 +222,54 @@ const Preview = ({ layout, preview, count, isPartial }: CheckedFile & { isPartia
       <ol style={{ overflowWrap: 'anywhere' }}>
         {preview.map(({ key, value }, i) => (
           <li key={i}>
-            key <code>{shortened(key)}</code>, value <code>{shortened(value)}</code>
+            key <ShownData of={key} />, value <ShownData of={value} />
           </li>
         ))}
       </ol>
     </div>
   )
 
-function sendImport<Result>(topic: string, route: string, body: object): Promise<Result> {
-  const send = 'dryRun' in body ? postQuery : post
-  return send<Result>(`${pathOf(topic)}/${route}`, body, { ifLost: mayBeWritten(topic) })
+const contentOf = async (file: File) => ({ name: file.name, base64: await base64Of(file) })
+
+/** Adds the file's name to an error, unless the user has stopped the request. */
+function fileError({ file, signal }: Upload, error: unknown, addition = ''): unknown {
+  if (error === signal.reason) return error
+  const { code, message, status } = toApiError(error)
+  return new ApiError(code, `${file.name}: ${message}${addition}`, status)
 }
 
 /** @throws ApiError */
-async function sendFile<Result>(topic: string, file: File, body: object): Promise<Result> {
+async function importFile(
+  upload: Upload,
+  settings: object,
+  onStatus: (status: string) => void,
+): Promise<ImportResult> {
+  const { topic, file, signal } = upload
+  const onProgress = (written: number) => onStatus(`${formatCount(written, 'record')} produced`)
   try {
-    const content = { name: file.name, base64: await base64Of(file) }
-    return await sendImport<Result>(topic, 'import-file', { ...body, ...content })
+    const body = { ...settings, ...(await contentOf(file)) }
+    const options = { ifLost: mayBeWritten(topic), signal }
+    return await postWrite(`${pathOf(topic)}/import-file`, body, options, onProgress)
   } catch (error) {
-    const { code, message, status } = toApiError(error)
-    throw new ApiError(code, `${file.name}: ${message}`, status)
+    throw fileError(upload, error)
   }
 }
 
 /** Checks a file, or the first lines of a large one. @throws ApiError */
-async function checkFile(topic: string, file: File, settings: object): Promise<FileResult> {
-  const body = { ...settings, dryRun: true }
-  if (!isLarge(file)) return sendFile(topic, file, body)
+async function checkFile(upload: Upload, settings: object): Promise<FileResult> {
+  const { topic, file, signal } = upload
+  const check = async (content: File): Promise<FileResult> => {
+    try {
+      const body = { ...settings, ...(await contentOf(content)), dryRun: true }
+      return await postQuery(`${pathOf(topic)}/import-file`, body, { signal })
+    } catch (error) {
+      throw fileError(upload, error)
+    }
+  }
+  if (!isLarge(file)) return check(file)
   const start = await firstJsonLines(file)
   if (start !== undefined) {
-    const result = await sendFile<FileResult>(topic, start, body)
+    const result = await check(start)
     if ('readings' in result || result.hasRecordLines) return result
   }
   const message = `${file.name}: above ${MAX_FILE_MIB} MiB, the console imports only exports. Use samsa import`
@@ -256,14 +291,13 @@ async function firstJsonLines(file: File): Promise<File | undefined> {
  * @throws ApiError
  */
 async function importChunks(
-  topic: string,
-  file: File,
+  upload: Upload,
   partitionByKey: boolean,
   resume: string,
   onStatus: (status: string) => void,
 ): Promise<Pick<ImportResult, 'count' | 'warnings'>> {
-  const send = ({ lines, firstLine }: LineChunk, body: object) =>
-    sendImport<ImportResult>(topic, 'import', { lines, firstLine, ...body, partitionByKey })
+  const { topic, file, signal } = upload
+  const path = `${pathOf(topic)}/import`
   const warnings = new Set<string>()
   let schemas: ImportResult['schemas'] = []
   const [start, token] = (resume || '1@').split('@')
@@ -273,7 +307,10 @@ async function importChunks(
   let writingLine = 0
   try {
     for await (const chunk of linesOf(file)) {
-      const result = await send(chunk, { schemas, dryRun: true })
+      if (signal.aborted) throw stopped(`Nothing was written to ${topic}.`)
+      const { lines, firstLine } = chunk
+      const body = { lines, firstLine, schemas, partitionByKey, dryRun: true }
+      const result: ImportResult = await postQuery<ImportResult>(path, body)
       schemas = result.schemas
       total += result.count
       chunkStarts.add(chunk.firstLine)
@@ -286,8 +323,20 @@ async function importChunks(
     for await (const chunk of linesOf(file)) {
       if (chunk.firstLine < startLine) continue
       writingLine = chunk.firstLine
+      if (signal.aborted)
+        throw stopped(
+          `${formatNumber(produced)} of ${formatCount(total, 'record')} were written to ${topic}.`,
+        )
       const isResumed = writingLine === startLine && token !== ''
-      const result = await send(chunk, { schemas, resume: isResumed ? token : undefined })
+      const { lines, firstLine } = chunk
+      const body = {
+        lines,
+        firstLine,
+        schemas,
+        partitionByKey,
+        resume: isResumed ? token : undefined,
+      }
+      const result = await post<ImportResult>(path, body, { ifLost: mayBeWritten(topic) })
       for (const warning of result.warnings) warnings.add(warning)
       produced += result.count
       onStatus(`${formatNumber(produced)} of ${formatCount(total, 'record')} produced`)
@@ -296,11 +345,13 @@ async function importChunks(
     const failure = toApiError(error)
     const next = writingLine === startLine ? resume : `${writingLine}@`
     const before = writingLine > 1 ? describeEarlierChunks(failure, writingLine, next) : ''
-    onStatus('')
-    throw new ApiError(failure.code, `${file.name}: ${failure.message}${before}`, failure.status)
+    throw fileError(upload, error, before)
   }
   return { count: total, warnings: [...warnings] }
 }
+
+const stopped = (outcome: string): ApiError =>
+  new ApiError('STOPPED', `The import was stopped. ${outcome}`)
 
 /** @param line the first line of the chunk that failed */
 function describeEarlierChunks({ code, advice }: ApiError, line: number, token: string): string {

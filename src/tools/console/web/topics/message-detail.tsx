@@ -3,8 +3,10 @@ import { useEffect, useState } from 'preact/hooks'
 import type { MessageRow } from '../../../record-io/display/message-row.ts'
 import { binaryInteger, originOf } from '../../../record-io/write/dead-letter-headers.ts'
 import type { Deserializers } from '../../topics/standard-deserializers.ts'
-import { get, useAction, useQuery } from '../api.ts'
+import { get, useQuery } from '../api.ts'
+import { useAction } from '../components/action.tsx'
 import { CopyButton } from '../components/copy.tsx'
+import { useDialog } from '../components/dialog.tsx'
 import { ErrorAlert, Pending, PropertyList, Tag } from '../components/display.tsx'
 import { Select } from '../components/form.tsx'
 import { formatTimestamp } from '../components/format.ts'
@@ -41,13 +43,14 @@ export function MessageDetail(props: MessageDetailProps) {
     [path, deserializers],
   )
   useEscapeKey(onClose)
-  const { run, error: failure } = useAction()
+  const { run, error: failure } = useAction('Load the record')
   if (!message) return <Pending error={error} />
   const { key, value, headers, control } = message
   const leading = [...properties, ...originProperty(message)]
-  const whole = () => get<MessageRow>(path, { query: { bytes: ALL_BYTES } })
-  const save = async (part: 'key' | 'value') => {
-    const bytes = rawBytes((await whole())[part])
+  const whole = (signal: AbortSignal) =>
+    get<MessageRow>(path, { query: { bytes: ALL_BYTES }, signal })
+  const save = (part: 'key' | 'value') => async (signal: AbortSignal) => {
+    const bytes = rawBytes((await whole(signal))[part])
     const suffix = { json: 'json', text: 'txt', bytes: 'bin', none: 'bin' }[message[part].kind]
     saveFile(`${topic}-${partition}-${offset}-${part}.${suffix}`, [bytes])
   }
@@ -63,7 +66,10 @@ export function MessageDetail(props: MessageDetailProps) {
         {!control && (
           <>
             <ResendButton topic={topic} partition={partition} offset={offset} />
-            <button type="button" onClick={() => run(async () => onEdit(await whole()))}>
+            <button
+              type="button"
+              onClick={() => run(async (signal) => onEdit(await whole(signal)))}
+            >
               Edit and resend
             </button>
             <CopyAsCode record={{ ...message, topic }} kafka={kafka} />
@@ -83,9 +89,9 @@ export function MessageDetail(props: MessageDetailProps) {
             title="Key"
             of={key}
             searchLink={keySearchLink(key)}
-            onSave={() => run(() => save('key'))}
+            onSave={() => run(save('key'))}
           />
-          <BytesView title="Value" of={value} onSave={() => run(() => save('value'))} />
+          <BytesView title="Value" of={value} onSave={() => run(save('value'))} />
           {headers.length > 0 && <HeaderList headers={headers} />}
         </>
       )}
@@ -156,19 +162,21 @@ function CopyAsCode({ record, kafka }: { record: MessageRow & { topic: string };
 
 function ResendButton(props: Pick<MessageDetailProps, 'topic' | 'partition' | 'offset'>) {
   const { topic, partition, offset } = props
-  const [isOpen, setOpen] = useState(false)
+  const open = useDialog()
   const selection = {
     partitions: [partition],
     floor: { [partition]: offset },
     until: { [partition]: offset + 1 },
   }
   return (
-    <>
-      <button type="button" onClick={() => setOpen(true)}>
-        Resend
-      </button>
-      {isOpen && <Resend topic={topic} selection={selection} onClose={() => setOpen(false)} />}
-    </>
+    <button
+      type="button"
+      onClick={() =>
+        open((close) => <Resend topic={topic} selection={selection} onClose={close} />)
+      }
+    >
+      Resend
+    </button>
   )
 }
 

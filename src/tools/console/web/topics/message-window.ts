@@ -38,6 +38,8 @@ export class MessageWindow {
   #untested = NO_UNTESTED
   #mismatch: string | undefined
   readonly #pageWarnings = new Set<string>()
+  /** The warnings of the last poll. The next one continues where a partition was interrupted. */
+  #pollWarnings: readonly string[] = []
   readonly #lookups = new Map<string, boolean>()
   private readonly load: LoadPage
   private readonly isFiltered: boolean
@@ -87,9 +89,20 @@ export class MessageWindow {
     return [...this.#lookups].flatMap(([path, isFound]) => (isFound ? [] : path))
   }
 
+  /** Whether every record within the window could be read and tested. */
+  get isComplete(): boolean {
+    return this.#gaps.length === 0
+  }
+
   get warnings(): readonly string[] {
-    const mismatches = this.#mismatch === undefined ? [] : [`The filter ${this.#mismatch}`]
-    return [...this.#pageWarnings, ...mismatches, ...untestedWarnings(this.#untested, 'console')]
+    return this.#mismatch === undefined
+      ? this.#gaps
+      : [...this.#gaps, `The filter ${this.#mismatch}`]
+  }
+
+  get #gaps(): readonly string[] {
+    const unread = new Set([...this.#pageWarnings, ...this.#pollWarnings])
+    return [...unread, ...untestedWarnings(this.#untested, 'console')]
   }
 
   rowAt(index: number): MatchedRow | undefined {
@@ -161,7 +174,8 @@ export class MessageWindow {
 
   /** Appends newly produced messages. */
   append(page: MessagePage): void {
-    this.#updateSummary(page)
+    this.#pollWarnings = page.warnings ?? []
+    this.#updateSummary({ ...page, warnings: [] })
     this.#add(page, 'after')
     this.changed()
   }
@@ -235,10 +249,12 @@ export class MessageWindow {
     this.#ends = ends
   }
 
-  #add(page: Part, direction: Direction): void {
+  #add(next: Part, direction: Direction): void {
     const isAfter = direction === 'after'
-    if (!isAfter) this.#first -= page.rows.length
+    if (!isAfter) this.#first -= next.rows.length
     const near = this.#parts.at(isAfter ? -1 : 0)!
+    // A partition that has gone offline keeps its position, so that its records are not listed again.
+    const page = { ...next, [direction]: { ...near[direction], ...next[direction] } }
     const others = isAfter ? this.#parts.slice(0, -1) : this.#parts.slice(1)
     const [one, other] = isAfter ? [near, page] : [page, near]
     // Merge small chunks to keep lookups fast.

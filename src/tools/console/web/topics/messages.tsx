@@ -2,6 +2,7 @@ import { useState } from 'preact/hooks'
 import type { TimeRange } from '../../../cluster-client/consumer/time-range.ts'
 import type { Deserializers } from '../../topics/standard-deserializers.ts'
 import type { TopicDetail } from '../../topics/topic-views.ts'
+import { useDialog } from '../components/dialog.tsx'
 import { EmptyState, QueryStatus } from '../components/display.tsx'
 import { Select } from '../components/form.tsx'
 import { GlossaryText } from '../components/glossary-text.tsx'
@@ -12,6 +13,7 @@ import { LatestStatus, useLatestValues } from './latest-values.tsx'
 import { hasMatches } from './matches.tsx'
 import { MessageDetail } from './message-detail.tsx'
 import { MessageTable, type MessageTableProps } from './message-table.tsx'
+import type { MessageWindow } from './message-window.ts'
 import { NEWEST, PositionBar } from './position-bar.tsx'
 import { type Draft, Produce } from './produce.tsx'
 import { SearchStatus } from './search-status.tsx'
@@ -20,6 +22,7 @@ import { TopicViewOptions, useViewOptions } from './topic-view-options.tsx'
 import { Transfer } from './transfer.tsx'
 import { isSearch, type Start, useFloor, useMessages } from './use-messages.ts'
 import { type LinkedView, linkedView, type RecordPosition, useViewLink } from './view-link.ts'
+import { Warnings } from './warnings.tsx'
 
 const ALL = 'all'
 const ALL_TIMES: TimeRange = {}
@@ -40,7 +43,6 @@ export function Messages({ topic, detail, place, kafka }: MessagesProps) {
   const position = usePosition(linked)
   const { start, times, goTo } = position
   const isLive = position.isLive && !isLatest
-  const [draft, setDraft] = useState<Draft>()
   const index = partition === ALL ? undefined : Number(partition)
   const floor = useFloor(topic, index, last)
   const source = { topic, partition: index, floor: floor.value, times }
@@ -48,20 +50,26 @@ export function Messages({ topic, detail, place, kafka }: MessagesProps) {
   const view = { conditions, withControl, deserializers, columns }
   const selection = { ...source, ...view, only: latest.only }
   useViewLink(selection, position, last)
-  const messages = useMessages(selection, start, isLive, () => goTo(NEWEST))
+  const messages = useMessages(selection, start, isLive, position.skipToNewest)
   const { error = floor.error ?? latest.error } = messages
   const isSelected = last.trim() === '' || floor.value !== undefined
   const run = isSelected ? messages.run : undefined
   const hasStatus = isLatest ? latest.value !== undefined : isSearch(selection)
-  const isEmpty = run?.count === 0 && !isSearch(selection)
+  const gaps = latest.value?.warnings ?? []
+  const transfer = { gaps, canRead: isSelected && (!isLatest || hasStatus) }
+  const isEmpty = run?.count === 0 && run.isComplete && !isSearch(selection)
+  const produce = useProduceDialog(detail, run, (at) => {
+    if (at.partition !== index) setPartition(ALL)
+    goTo(NEWEST, at)
+  })
   return (
     <>
       <div class="tools">
         <PartitionSelect partition={partition} detail={detail} onChange={setPartition} />
         <PositionBar {...position} isLive={isLive} canFollow={!isLatest} />
         <span class="gap" />
-        <Transfer selection={selection} canRead={isSelected} onImported={() => goTo(NEWEST)} />
-        <button type="button" class="main" onClick={() => setDraft({})}>
+        <Transfer {...transfer} selection={selection} onImported={() => goTo(NEWEST)} />
+        <button type="button" class="main" onClick={() => produce({})}>
           Produce
         </button>
       </div>
@@ -71,7 +79,8 @@ export function Messages({ topic, detail, place, kafka }: MessagesProps) {
       <TimeRangeStatus times={times} onClear={position.clearTimes} />
       <QueryStatus value={run} error={error} />
       {isLatest && <LatestStatus {...latest} />}
-      {run && hasStatus && <SearchStatus {...messages} run={run} />}
+      {run && hasStatus && <SearchStatus {...messages} run={run} hasGaps={gaps.length > 0} />}
+      {run && !isSearch(selection) && <Warnings warnings={run.warnings} />}
       {isEmpty && <NoRecords times={times} />}
       {run && !isEmpty && (
         <MessageSplit
@@ -85,21 +94,25 @@ export function Messages({ topic, detail, place, kafka }: MessagesProps) {
           columns={columns}
           begin={messages.first}
           number={messages.number}
-          onEdit={setDraft}
-        />
-      )}
-      {draft && (
-        <Produce
-          topic={topic}
-          draft={draft}
-          partitions={detail.partitions.length}
-          latest={run?.rowAt(run.count - 1)}
-          onClose={() => setDraft(undefined)}
-          onProduced={(at) => goTo(NEWEST, at)}
+          onEdit={produce}
         />
       )}
     </>
   )
+}
+
+/** Returns a function that opens the Produce dialog. */
+function useProduceDialog(
+  { name, partitions }: TopicDetail,
+  run: MessageWindow | undefined,
+  onProduced: (at: RecordPosition) => void,
+): (draft: Draft) => void {
+  const open = useDialog()
+  return (draft) => {
+    const latest = run?.rowAt(run.count - 1)
+    const props = { topic: name, draft, partitions: partitions.length, latest, onProduced }
+    open((close) => <Produce {...props} onClose={close} />)
+  }
 }
 
 interface MessageSplitProps
@@ -169,7 +182,19 @@ function usePosition(linked: LinkedView) {
     select(to, times.untilMs === undefined ? ALL_TIMES : times, chosen)
   const follow = (isWanted: boolean) => (isWanted ? goTo(NEWEST) : setLive(false))
   const clearTimes = () => select(start, ALL_TIMES)
-  return { start, times, isLive, follow, selected, setSelected, goTo, select, clearTimes }
+  const skipToNewest = () => setStart({ ...NEWEST })
+  return {
+    skipToNewest,
+    start,
+    times,
+    isLive,
+    follow,
+    selected,
+    setSelected,
+    goTo,
+    select,
+    clearTimes,
+  }
 }
 
 interface PartitionSelectProps {

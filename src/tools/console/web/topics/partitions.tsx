@@ -5,7 +5,7 @@ import { isUnderReplicated } from '../../replication.ts'
 import type { TopicDetail } from '../../topics/topic-views.ts'
 import { post, request } from '../api.ts'
 import { ConfirmButton } from '../components/confirm-button.tsx'
-import { Dialog } from '../components/dialog.tsx'
+import { Dialog, useDialog } from '../components/dialog.tsx'
 import { Tag } from '../components/display.tsx'
 import { Form, TextField } from '../components/form.tsx'
 import { formatBytes, formatCount } from '../components/format.ts'
@@ -87,7 +87,9 @@ const columnsOf = (topic: string): readonly Column<Partition>[] => [
 export function Partitions({ detail, reload }: PartitionsProps) {
   const { name, topicId, partitions, messages, isInternal } = detail
   const options = { query: { topicId } }
-  const [isAdding, setAdding] = useState(false)
+  const open = useDialog()
+  const add = () =>
+    open((close) => <AddPartitions detail={detail} reload={reload} onClose={close} />)
   const path = `api/topics/${encodeURIComponent(name)}`
   return (
     <>
@@ -99,7 +101,7 @@ export function Partitions({ detail, reload }: PartitionsProps) {
         keyOf={({ partition }) => partition}
       />
       <div class="tools">
-        <button type="button" onClick={() => setAdding(true)}>
+        <button type="button" onClick={add}>
           Add partitions
         </button>
         <ConfirmButton
@@ -127,9 +129,6 @@ export function Partitions({ detail, reload }: PartitionsProps) {
           {name} and all its records will be deleted.{name === SCHEMAS_TOPIC && SCHEMAS_LOSS}
         </ConfirmButton>
       </div>
-      {isAdding && (
-        <AddPartitions detail={detail} reload={reload} onClose={() => setAdding(false)} />
-      )}
     </>
   )
 }
@@ -147,7 +146,7 @@ interface AddProps extends PartitionsProps {
 }
 
 function AddPartitions({ detail, reload, onClose }: AddProps) {
-  const [{ name, topicId, partitions }] = useState(detail)
+  const { name, topicId, partitions } = detail
   const min = partitions.length + 1
   const [count, setCount] = useState(String(min))
   const add = async () => {

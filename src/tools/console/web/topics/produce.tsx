@@ -2,6 +2,7 @@ import { useState } from 'preact/hooks'
 import type { DisplayBytes } from '../../../record-io/display/display-bytes.ts'
 import type { MessageRow } from '../../../record-io/display/message-row.ts'
 import { originOf } from '../../../record-io/write/dead-letter-headers.ts'
+import { PARTITION_RULE } from '../../../record-io/write/resend-rules.ts'
 import type { ProducedBatch } from '../../../record-io/write/topic-writer.ts'
 import type { SchemaExample } from '../../schemas/example-job.ts'
 import type { SubjectsOverview } from '../../schemas/overview.ts'
@@ -62,7 +63,7 @@ export function Produce(props: ProduceProps) {
   const value = useExample(topic, emptyValue(schemas.value, latest), edited, schemas.value)
   const [headers, setHeaders] = useState<readonly Header[]>(draft.headers ?? [])
   const [warnings, setWarnings] = useWarnings(JSON.stringify([topic, key, value]))
-  const send = async () => {
+  const send = async (signal: AbortSignal) => {
     const found = await schemaWarnings(topic, key, value)
     const record = {
       ...(await toRecord(topic, key, value, headers, (message) => found.push(message))),
@@ -70,13 +71,12 @@ export function Produce(props: ProduceProps) {
     }
     const plan = draft.key && (await planEdited(topic, record, isKeyEdited))
     found.push(...(plan?.warnings ?? []).map((each) => `${each}.`))
+    signal.throwIfAborted()
     setWarnings(found)
     // The dialog closes after producing, so new warnings require a confirmation.
     if (found.some((each) => !warnings.includes(each))) return
-    const at = await produceRecord(topic, {
-      ...record,
-      partition: plan?.partition ?? record.partition,
-    })
+    const planned = { ...record, partition: plan?.partition ?? record.partition }
+    const at = await produceRecord(topic, planned)
     onClose()
     if (isSameTopic) onProduced(at)
     else navigate(linkTo(['topics', topic], { record: `${at.partition}-${at.offset}` }))
@@ -163,7 +163,7 @@ function TopicField({ headers, ...field }: FieldProps & Pick<MessageRow, 'header
       <TextField
         label="Target topic"
         required
-        help="In another topic, the key selects the partition."
+        help={`In another topic, ${PARTITION_RULE}.`}
         {...field}
       />
       {origin && (

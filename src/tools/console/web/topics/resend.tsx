@@ -1,11 +1,12 @@
 import { useState } from 'preact/hooks'
 import type { TimeRange } from '../../../cluster-client/consumer/time-range.ts'
+import { PARTITION_RULE, type TopicCount } from '../../../record-io/write/resend-rules.ts'
 import type { ResendPreview, ResendResult } from '../../topics/resend.ts'
-import { post, postQuery, useQuery } from '../api.ts'
+import { postQuery, postWrite, useQuery } from '../api.ts'
 import { Dialog } from '../components/dialog.tsx'
 import { ErrorAlert } from '../components/display.tsx'
 import { Form, TextField } from '../components/form.tsx'
-import { formatCount } from '../components/format.ts'
+import { formatCount, formatNumber } from '../components/format.ts'
 import { linkTo } from '../location.ts'
 import { ResumeField } from './resume-field.tsx'
 import { lateWarnings, TimeRangeNote } from './time-range.tsx'
@@ -18,14 +19,14 @@ interface ResendProps {
   readonly topic: string
   /** The fields of the request that select the records. */
   readonly selection: { readonly times?: TimeRange; readonly [field: string]: unknown }
+  /** The reasons why the selection itself is incomplete. */
+  readonly gaps?: readonly string[]
   readonly onClose: () => void
 }
 
 /** Counts the selected records, and produces them again after a confirmation. */
 export function Resend(props: ResendProps) {
-  const { topic, onClose } = props
-  // A debounced filter can still change after the dialog has opened.
-  const [selection] = useState(props.selection)
+  const { topic, selection, onClose } = props
   const { value: preview, error } = useQuery(
     (signal) => postQuery<Preview>(`${pathOf(topic)}/resend`, selection, { signal }),
     [],
@@ -34,20 +35,21 @@ export function Resend(props: ResendProps) {
     <Dialog title={`Resend from ${topic}`} onClose={onClose}>
       {error && <ErrorAlert error={error} />}
       {!preview && !error && <p role="status">Counting records…</p>}
-      {preview && <Confirmation {...props} selection={selection} preview={preview} />}
+      {preview && <Confirmation {...props} preview={preview} />}
     </Dialog>
   )
 }
 
 function Confirmation(props: ResendProps & { readonly preview: Preview }) {
-  const { topic, selection, preview, onClose } = props
+  const { topic, selection, gaps = [], preview, onClose } = props
   const { count, uncommitted, origins, until, topicId } = preview
   const allHaveOrigins = origins.reduce((sum, each) => sum + each.count, 0) === count
   const [to, setTo] = useState(allHaveOrigins && origins.length === 1 ? origins[0]!.topic : '')
   const [{ resent, warnings }, setResult] = useState<ResendResult>({ warnings: [] })
   const [resume, setResume] = useState('')
+  const [written, setWritten] = useState(0)
   const ignoreWarnings = warnings.length > 0
-  const send = async () => {
+  const send = async (signal: AbortSignal) => {
     const confirm = {
       count,
       to: to.trim() || undefined,
@@ -56,17 +58,20 @@ function Confirmation(props: ResendProps & { readonly preview: Preview }) {
     }
     const body = { ...selection, until, topicId, confirm }
     const ifLost = mayBeWritten(confirm.to ?? 'their original topics')
-    setResult(await post<ResendResult>(`${pathOf(topic)}/resend`, body, { ifLost }))
+    const path = `${pathOf(topic)}/resend`
+    const result = await postWrite<ResendResult>(
+      path,
+      body,
+      { ifLost, signal },
+      setWritten,
+    ).finally(() => setWritten(0))
+    setResult(result)
+    return describeResult(result)
   }
   if (resent) {
     return (
       <Form action="Done" onSubmit={onClose}>
-        {resent.map((each) => (
-          <div role="status" key={each.topic}>
-            Resent {formatCount(each.count, 'record')} to{' '}
-            <a href={linkTo(['topics', each.topic])}>{each.topic}</a>.
-          </div>
-        ))}
+        <Resent resent={resent} />
       </Form>
     )
   }
@@ -86,19 +91,40 @@ function Confirmation(props: ResendProps & { readonly preview: Preview }) {
         }}
       />
       <div>
-        Keys, values and headers are unchanged, and timestamps are new. The key selects the
-        partition, as in the Java client. The records also remain in {topic}.
+        Keys, values and headers are unchanged, and timestamps are new. The records also remain in{' '}
+        {topic}. In the target, {PARTITION_RULE}.
       </div>
       <TimeRangeNote times={selection.times} />
       {uncommitted > 0 && (
         <div>This omits {formatCount(uncommitted, 'record')} of open or aborted transactions.</div>
       )}
-      <Warnings warnings={[...lateWarnings(preview.late), ...preview.warnings]} />
+      <Warnings warnings={[...gaps, ...lateWarnings(preview.late), ...preview.warnings]} />
       <ResumeField value={resume} onValue={setResume} />
       <Warnings warnings={warnings} />
+      {written > 0 && (
+        <div role="status">
+          {formatNumber(written)} of {formatCount(count, 'record')} resent
+        </div>
+      )}
     </Form>
   )
 }
+
+const Resent = ({ resent }: { resent: readonly TopicCount[] }) => (
+  <>
+    {resent.map((each) => (
+      <div role="status" key={each.topic}>
+        Resent {formatCount(each.count, 'record')} to{' '}
+        <a href={linkTo(['topics', each.topic])}>{each.topic}</a>.
+      </div>
+    ))}
+  </>
+)
+
+const describeResult = ({ resent }: ResendResult): string =>
+  resent
+    ?.map(({ topic, count }) => `Resent ${formatCount(count, 'record')} to ${topic}.`)
+    .join(' ') ?? 'Nothing was resent.'
 
 function describeOrigins({ origins, count }: ResendPreview): string {
   if (origins.length === 0) return 'No header names an original topic.'

@@ -1,15 +1,18 @@
+import { Tag } from '../components/display.tsx'
 import { formatCount, formatNumber } from '../components/format.ts'
 import type { Direction, MessageWindow } from './message-window.ts'
 
 interface SearchStatusProps {
   readonly run: MessageWindow
+  /** Whether the selection itself lacks records. */
+  readonly hasGaps: boolean
   readonly isSearching: boolean
   readonly searchOn: (direction: Direction) => void
   readonly stop: () => void
 }
 
 /** Shows the search progress, with buttons to continue or stop. */
-export const SearchStatus = ({ run, isSearching, searchOn, stop }: SearchStatusProps) => (
+export const SearchStatus = ({ run, hasGaps, isSearching, searchOn, stop }: SearchStatusProps) => (
   <p class="tools" role="status">
     Found {formatNumber(run.count)} in {formatCount(run.scanned, 'offset')}.
     {run.uncommitted > 0 &&
@@ -31,6 +34,8 @@ export const SearchStatus = ({ run, isSearching, searchOn, stop }: SearchStatusP
         Search newer records
       </button>
     )}
-    {run.isAt('before') && run.isAt('after') && ' Search complete.'}
+    {run.isAt('before') &&
+      run.isAt('after') &&
+      (run.isComplete && !hasGaps ? ' Search complete.' : <Tag tone="warn">Search incomplete</Tag>)}
   </p>
 )

@@ -4,7 +4,7 @@ import { QueryStatus } from '../components/display.tsx'
 import { formatBytes, formatCount } from '../components/format.ts'
 import { GlossaryText } from '../components/glossary-text.tsx'
 import { Tabs } from '../components/tabs.tsx'
-import { type ConsoleLocation, linkTo, navigate } from '../location.ts'
+import { type ConsoleLocation, currentLocation, linkTo, navigate } from '../location.ts'
 import { Configs } from './configs.tsx'
 import { TopicGroupList } from './groups.tsx'
 import { Messages } from './messages.tsx'
@@ -56,11 +56,19 @@ export function TopicView({ topic, tab, place, kafka }: TopicViewProps) {
           label={`Views of ${topic}`}
           tabs={TABS}
           selected={selected}
-          onSelect={(name) => navigate(linkTo(['topics', topic, name]), { replace: true })}
+          onSelect={(name) =>
+            navigate(linkTo(['topics', topic, name], currentLocation().query), { replace: true })
+          }
         >
           {selected === 'messages' && (
             // Each navigation creates a new `place`, from which the view is restored.
-            <Messages key={place} topic={topic} detail={detail} place={place} kafka={kafka} />
+            <Messages
+              key={place}
+              topic={topic}
+              detail={detail}
+              place={currentLocation()}
+              kafka={kafka}
+            />
           )}
           {selected === 'partitions' && <Partitions detail={detail} reload={reload} />}
           {selected === 'groups' && <TopicGroupList topic={topic} />}

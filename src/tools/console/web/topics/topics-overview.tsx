@@ -1,4 +1,4 @@
-import { useState } from 'preact/hooks'
+import { useDialog } from '../components/dialog.tsx'
 import { SearchField } from '../components/form.tsx'
 import type { ConsoleLocation } from '../location.ts'
 import { RecordSearch } from '../search/record-search.tsx'
@@ -11,7 +11,7 @@ import { TopicList } from './topic-list.tsx'
 /** Lists the topics or, with a filter, their matching records. */
 export function TopicsOverview({ place, kafka }: { place: ConsoleLocation; kafka: string }) {
   const form = useSearchForm(place)
-  const [isCreating, setCreating] = useState(false)
+  const open = useDialog()
   return (
     <>
       <div class="tools">
@@ -23,7 +23,11 @@ export function TopicsOverview({ place, kafka }: { place: ConsoleLocation; kafka
           onValue={form.setTopics}
         />
         {form.conditions.length > 0 && <SearchTimes times={form.times} onChange={form.setTimes} />}
-        <button type="button" class="main" onClick={() => setCreating(true)}>
+        <button
+          type="button"
+          class="main"
+          onClick={() => open((close) => <CreateTopic onClose={close} />)}
+        >
           New topic
         </button>
       </div>
@@ -33,7 +37,6 @@ export function TopicsOverview({ place, kafka }: { place: ConsoleLocation; kafka
       ) : (
         <TopicList search={form.topics} />
       )}
-      {isCreating && <CreateTopic onClose={() => setCreating(false)} />}
     </>
   )
 }

@@ -1,4 +1,4 @@
-import { useRef, useState } from 'preact/hooks'
+import { useState } from 'preact/hooks'
 import {
   mergeUntested,
   NO_UNTESTED,
@@ -7,7 +7,7 @@ import {
 } from '../../../record-io/display/untested-records.ts'
 import type { Offsets } from '../../topics/positions.ts'
 import { postQuery } from '../api.ts'
-import { Dialog } from '../components/dialog.tsx'
+import { Dialog, useDialog } from '../components/dialog.tsx'
 import { Form } from '../components/form.tsx'
 import { formatBytes, formatCount } from '../components/format.ts'
 import { saveFile } from './files.ts'
@@ -19,43 +19,35 @@ import { Warnings } from './warnings.tsx'
 
 interface TransferProps {
   readonly selection: Selection
-  /** False while the selection is incomplete. */
+  /** False until the selection is known. */
   readonly canRead: boolean
+  /** The reasons why the selection lacks records. */
+  readonly gaps: readonly string[]
   readonly onImported: () => void
 }
 
 /** Exports records in the JSON Lines format of seed files, imports data files, and resends records. */
-export function Transfer({ selection, canRead, onImported }: TransferProps) {
-  const [shown, setShown] = useState<'export' | 'import' | 'resend'>()
-  const onClose = () => setShown(undefined)
+export function Transfer({ selection, canRead, gaps, onImported }: TransferProps) {
+  const { topic } = selection
+  const open = useDialog()
+  const openExport = () =>
+    open((close) => <Export selection={selection} gaps={gaps} onClose={close} />)
+  const openImport = () =>
+    open((close) => <Import topic={topic} onImported={onImported} onClose={close} />)
+  const body = bodyOf({ ...selection, withControl: false })
+  const openResend = () =>
+    open((close) => <Resend topic={topic} selection={body} gaps={gaps} onClose={close} />)
   return (
     <>
-      <button type="button" disabled={!canRead} onClick={() => setShown('export')}>
+      <button type="button" disabled={!canRead} onClick={openExport}>
         Export
       </button>
-      <button type="button" onClick={() => setShown('import')}>
+      <button type="button" onClick={openImport}>
         Import
       </button>
-      <button type="button" disabled={!canRead} onClick={() => setShown('resend')}>
+      <button type="button" disabled={!canRead} onClick={openResend}>
         {resendLabel(selection)}
       </button>
-      {shown === 'resend' && (
-        <Resend
-          topic={selection.topic}
-          selection={bodyOf({ ...selection, withControl: false })}
-          onClose={onClose}
-        />
-      )}
-      {shown === 'export' && <Export selection={selection} onClose={onClose} />}
-      {shown === 'import' && (
-        <Import
-          topic={selection.topic}
-          onClose={() => {
-            onClose()
-            onImported()
-          }}
-        />
-      )}
     </>
   )
 }
@@ -81,22 +73,26 @@ interface Exported {
 
 function Export({
   selection,
+  gaps,
   onClose,
-}: Pick<TransferProps, 'selection'> & { onClose: () => void }) {
+}: Pick<TransferProps, 'selection' | 'gaps'> & { onClose: () => void }) {
   const { topic, partition, conditions } = selection
   const wanted = bodyOf({ ...selection, withControl: false })
   const [status, setStatus] = useState('')
   const [warnings, setWarnings] = useState<readonly string[]>([])
-  const isStopped = useRef(false)
-  const save = async () => {
+  const save = async (signal: AbortSignal) => {
     const parts: Blob[] = []
-    const found = new Set<string>()
+    const found = new Set(gaps)
     let [count, late, bytes] = [0, 0, 0]
     let next: object = { at: { edge: 'oldest' } }
     let isAtEnd = false
     let untested = NO_UNTESTED
-    while (!isAtEnd && !isStopped.current && bytes < MAX_FILE_BYTES) {
-      const response = await postQuery<Exported>(`${pathOf(topic)}/export`, { ...wanted, ...next })
+    while (!isAtEnd && bytes < MAX_FILE_BYTES) {
+      const response = await postQuery<Exported>(
+        `${pathOf(topic)}/export`,
+        { ...wanted, ...next },
+        { signal },
+      )
       const part = new Blob([response.lines])
       parts.push(part)
       bytes += part.size
@@ -108,7 +104,6 @@ function Export({
       isAtEnd = Object.entries(response.ends).every(([each, end]) => response.after[+each]! >= end)
       setStatus(`${formatCount(count, 'record')}, ${formatBytes(bytes)}`)
     }
-    if (isStopped.current) return
     saveFile(`${topic}.jsonl`, parts)
     const limit = `The export stopped after ${formatCount(count, 'record')}, at the limit of ${formatBytes(MAX_FILE_BYTES)}. To get all records, use samsa export`
     const all = [
@@ -120,13 +115,9 @@ function Export({
     setWarnings(all)
     if (all.length === 0) onClose()
   }
-  const close = () => {
-    isStopped.current = true
-    onClose()
-  }
   const from = partition === undefined ? topic : `partition ${partition} of ${topic}`
   return (
-    <Dialog title="Export" onClose={close}>
+    <Dialog title="Export" onClose={onClose}>
       <Form action="Save as JSONL" onSubmit={save}>
         <div>
           {conditions.length > 0

@@ -153,6 +153,8 @@ async function serialize(
   onWarning: (message: string) => void,
 ): Promise<Payload> {
   const { text: json, subject = '' } = typed
+  if (typed.file === undefined && subject.trim() === '')
+    throw new TypeError(`Enter the subject of the ${what}.`)
   const version = parseOptionalInteger('Schema version', typed.version ?? '', { min: 1 })
   const body = { json, part: what, message: typed.message?.trim() || undefined }
   try {

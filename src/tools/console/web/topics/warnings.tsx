@@ -1,4 +1,5 @@
 import { Tag } from '../components/display.tsx'
+import { formatCount } from '../components/format.ts'
 
 /** A large file can repeat a warning for each of its chunks. */
 const MAX_WARNINGS = 3
@@ -10,5 +11,8 @@ export const Warnings = ({ warnings }: { warnings: readonly string[] }) => (
         <Tag tone="warn">Warning</Tag> {warning}.
       </div>
     ))}
+    {warnings.length > MAX_WARNINGS && (
+      <small>{formatCount(warnings.length - MAX_WARNINGS, 'more warning')}</small>
+    )}
   </>
 )

@@ -81,7 +81,7 @@ function Overview({ value, reload }: { value: TransactionsState; reload: () => v
         <FitToRows rows={transactions.length}>
           <Table
             label="Transactional IDs"
-            columns={transactionColumns(nowMs, reload)}
+            columns={transactionColumns(value, reload)}
             count={transactions.length}
             rowAt={(index) => transactions[index]}
             keyOf={({ transactionalId }) => transactionalId}
@@ -223,7 +223,10 @@ const TONES: Readonly<Record<string, Tone>> = {
 /** A completed transaction still reports its start time, so the state decides whether it is open. */
 const OPEN: ReadonlySet<string> = new Set(['Ongoing', 'PrepareCommit', 'PrepareAbort'])
 
-const transactionColumns = (nowMs: number, reload: () => void): readonly Column<Transaction>[] => [
+const transactionColumns = (
+  { nowMs, mark }: TransactionsState,
+  reload: () => void,
+): readonly Column<Transaction>[] => [
   {
     title: 'Transactional ID',
     sortBy: (row) => row.transactionalId,
@@ -268,13 +271,20 @@ const transactionColumns = (nowMs: number, reload: () => void): readonly Column<
   {
     title: 'Action',
     width: '10ch',
-    cell: ({ transactionalId }) => <Fence transactionalId={transactionalId} reload={reload} />,
+    cell: (row) => <Fence of={row} mark={mark} reload={reload} />,
   },
 ]
 
-function Fence({ transactionalId, reload }: { transactionalId: string; reload: () => void }) {
+interface FenceProps {
+  readonly of: Transaction
+  readonly mark: TransactionsState['mark']
+  readonly reload: () => void
+}
+
+function Fence({ of: { transactionalId, producerId, producerEpoch }, mark, reload }: FenceProps) {
   const fence = async () => {
-    await post('api/transactions/fence', { transactionalId })
+    const shown = { producerId, producerEpoch, mark }
+    await post('api/transactions/fence', { transactionalId, shown })
     reload()
   }
   return (

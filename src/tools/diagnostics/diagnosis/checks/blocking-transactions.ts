@@ -77,7 +77,10 @@ const isWaiting = ({ connection }: Reader): boolean =>
   isOpen(connection) && connection.isReadCommitted
 
 /** Omits the groups that are known to read uncommitted records. */
-function blockedGroups(place: BlockedPartition, { history }: Evidence): readonly string[] {
+export function blockedGroups(
+  place: BlockedPartition,
+  { history }: Pick<Evidence, 'history'>,
+): readonly string[] {
   return place.groups.filter(
     (groupId) =>
       history.members

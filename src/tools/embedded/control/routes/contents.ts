@@ -5,7 +5,7 @@ import { type Route, route } from '../../../http/route.ts'
 import { JSON_TYPE } from '../../../http/router.ts'
 import { flag, type JsonSchema, text } from '../../../http/schema.ts'
 import { UPLOAD_LIMITS } from '../../../record-io/read/read-limits.ts'
-import type { RestoreResult } from '../../api/broker-content.ts'
+import type { ContentNames, RestoreResult } from '../../api/broker-content.ts'
 import type { BrokerSnapshot } from '../../image/snapshot.ts'
 import type { LoadedSeed } from '../../seed/loaded-seed.ts'
 import { namesFiles, parseSeed, type SeedFormat, withFiles } from '../../seed/seed-file.ts'
@@ -104,6 +104,8 @@ const resetRoutes = (changeLock: Mutex): readonly Route<ControlContext>[] => [
 export interface ResetPreview {
   /** The topics with records that the seed lacks. Empty for the broker of a test, which expects to lose them. */
   readonly topics: readonly string[]
+  /** The contents to which it returns. */
+  readonly restored: ContentNames
 }
 
 export const resetPreviewRoute = (changeLock: Mutex): Route<ControlContext> =>
@@ -112,6 +114,7 @@ export const resetPreviewRoute = (changeLock: Mutex): Route<ControlContext> =>
     path: RESET_PREVIEW_PATH,
     handle: async ({ context: { content, isForTests } }): Promise<ResetPreview> => ({
       topics: isForTests ? [] : await changeLock.run(() => content.topicsWithOwnRecords()),
+      restored: await changeLock.run(() => content.baselineNames()),
     }),
   })
 

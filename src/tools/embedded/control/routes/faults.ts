@@ -2,6 +2,7 @@ import { Done } from '../../../admin/models.ts'
 import { badRequest, notFound, withBadRequestErrors } from '../../../http/http-error.ts'
 import { type Route, route } from '../../../http/route.ts'
 import { integer, object, text } from '../../../http/schema.ts'
+import { whenReady } from '../../faults/fault-registry.ts'
 import type { FaultSpec } from '../../faults/fault-spec.ts'
 import type { Fault } from '../../faults/faults.ts'
 import type { ControlContext } from '../context.ts'
@@ -25,9 +26,8 @@ export const faultRoutes = (): readonly Route<ControlContext>[] => [
     body: FaultSpecModel,
     responseSchema: FaultModel,
     handle: async ({ context: { broker }, body }) => {
-      const fault = await withBadRequestErrors(() => broker.faults.add(body as FaultSpec))
-      await fault.ready
-      return faultModel(fault)
+      const add = () => whenReady(broker.faults.add(body as FaultSpec))
+      return faultModel(await withBadRequestErrors(add))
     },
   }),
   route({

@@ -180,7 +180,9 @@ t.test('searches the partitions that have a leader, and reports the others', asy
   await cluster.brokers[1]!.stop()
   const results = await new SearchClient(cluster.controlUrl!).search(HIT)
   t.equal(results.rows.length, 1)
-  assertMatch(t, results.warnings, [{ topic: 'a', message: /a-\d currently has no leader/ }])
+  assertMatch(t, results.warnings, [
+    { topic: 'a', message: /a-\d could not be read, because there was no leader/ },
+  ])
 })
 
 t.test('reports the records in a format from before Kafka 0.11', async (t) => {

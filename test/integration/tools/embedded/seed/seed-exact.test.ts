@@ -147,7 +147,11 @@ test('invalid input is rejected with its place, and nothing is written', async (
     ['yaml', yaml('value: !secret x'), /line 4: unresolved tag/],
     ['yaml', yaml('value: &a [*a]'), /an alias contains itself/],
     ['yaml', `- &a0 ${'x'.repeat(9999)}\n${bomb.join('\n')}`, /aliases expand to more than/],
-    ['yaml', `${yaml('value: a')}    configs: { cleanup.policy: compact }`, /key \(line 4\)$/],
+    [
+      'yaml',
+      `${yaml('value: a')}    configs: { cleanup.policy: compact }`,
+      /without a key.* \(line 4\)$/,
+    ],
     ['yaml', `${yaml('value: a')}groups: { g: { offsets: { u: 0 } } }`, /group g for u-0/],
     ['yaml', SCHEMA, /t.yaml: topics.t.records\[1\].value: "seven" must .* \(line 9\)$/],
   ]

@@ -113,3 +113,30 @@ t.test('reports a failed request and does not retry it', async (t) => {
   await waitUntilIdle(messages)
   t.equal(failures, 1)
 })
+
+t.test('a window is incomplete while it lacks a partition or an untested record', async (t) => {
+  const offsets = { 0: 5, 1: 7 }
+  const page = (more: Partial<MessagePage> = {}): MessagePage => {
+    const bounds = { before: offsets, after: offsets, starts: offsets, ends: offsets }
+    return { rows: [], looked: { records: 0, bytes: 0 }, ...bounds, ...more }
+  }
+  const open = async (first: MessagePage): Promise<MessageWindow> => {
+    const messages = new MessageWindow(
+      async () => first,
+      true,
+      () => {},
+    )
+    await messages.start({ edge: 'newest' }, 'before')
+    return messages
+  }
+  const listed = [{ partition: 0, offset: 1, problem: 'no schema', isMatch: false }]
+  t.notOk((await open(page({ untested: { skipped: 1, matched: 0, listed } }))).isComplete)
+  t.notOk((await open(page({ warnings: ['no leader'] }))).isComplete)
+
+  const live = await open(page())
+  t.ok(live.isComplete)
+  live.append(page({ after: { 0: 6 }, warnings: ['no leader'] }))
+  t.strictSame([live.isComplete, live.warnings, live.end], [false, ['no leader'], { 0: 6, 1: 7 }])
+  live.append(page())
+  t.ok(live.isComplete)
+})
