@@ -1,4 +1,3 @@
-import { pathToFileURL } from 'node:url'
 import { type Browser, chromium, type Page } from 'playwright-core'
 import type { Teardown } from '../../support/teardown.ts'
 
@@ -37,17 +36,9 @@ export async function openPage(t: Test, controlUrl: string, path = ''): Promise<
   return page
 }
 
-/** Defines the constant of a build. A broker that runs from the sources would bundle the page for each request. */
-async function defineBundledPage(): Promise<void> {
-  const { bundlePage } = await import(pathToFileURL('scripts/build/page.ts').href)
-  Object.assign(globalThis, { SAMSA_PAGE: JSON.stringify((await bundlePage('.')).files) })
-}
-
 /** Opens an empty tab. */
 export async function newPage(t: Test, timezoneId?: string): Promise<Page> {
-  browser ??= defineBundledPage().then(() =>
-    chromium.launch({ executablePath: EXECUTABLE, args: ARGS }),
-  )
+  browser ??= chromium.launch({ executablePath: EXECUTABLE, args: ARGS })
   const context = await (await browser).newContext({ viewport: SIZE, timezoneId })
   t.teardown(() => context.close())
   const page = await context.newPage()
