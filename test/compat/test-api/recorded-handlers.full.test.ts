@@ -8,6 +8,9 @@ import { t } from '#tap'
 import { silentLogger } from '../../../src/env/logger.ts'
 import { seededRandom } from '../../../src/env/random.ts'
 import { startBroker } from '../../../src/index.ts'
+import { baseOffset, batchesOf, recordsCount } from '../../../src/protocol/records/index.ts'
+import type { FetchResponse } from '../../../src/protocol/schema/fetch.ts'
+import type { JournalEntry } from '../../../src/tools/diagnostics/journal-entry.ts'
 import { compileJava, javaCommand } from '../../support/clients/java.ts'
 import { diagnoseLater } from '../../support/problems.ts'
 import { run } from '../../support/run.ts'
@@ -38,6 +41,19 @@ const CLIENTS = {
   'franz-go': { command: franz, args: [] },
   Java: javaCommand(classes, 'Recorder', ['classic']),
   'Java with KIP-848': javaCommand(classes, 'Recorder', ['consumer']),
+}
+
+/** Counts the records that the broker sent again. Java's KIP-848 consumer occasionally fetches a batch twice. */
+function repeatedRecords(fetches: readonly JournalEntry[]): number {
+  const batches = fetches
+    .flatMap(({ response }) => (response as FetchResponse | undefined)?.responses ?? [])
+    .flatMap(({ partitions }) => partitions.flatMap(({ records }) => records ?? []))
+    .flatMap((records) => [...batchesOf(records)].map((at) => records.subarray(at)))
+  const copies = Map.groupBy(batches, (batch) => baseOffset(batch, 0))
+  return [...copies.values()].reduce(
+    (sum, same) => sum + (same.length - 1) * recordsCount(same[0]!, 0),
+    0,
+  )
 }
 
 t.jobs = Object.keys(CLIENTS).length * Object.keys(PACES).length
@@ -87,12 +103,14 @@ for (const [client, command] of Object.entries(CLIENTS)) {
     await using recorder = new Recorder(command, broker.bootstrapServers, 'quick')
     const expected: string[] = []
     const runOnce = async (group: Group, written: number, start: string): Promise<void> => {
+      const after = broker.journal.lastNumber
       await recorder.send('start', group)
       await broker.waitForAssignment(group, { timeoutMs: 120_000 })
       await broker.topic('orders').produce(...records(written))
       await broker.waitForProcessed(group, { timeoutMs: 120_000 })
       await recorder.send('stop', group)
-      const count = recorder.received[group].splice(0).length
+      const repeats = repeatedRecords(broker.journal.entries({ api: 'Fetch', after }))
+      const count = recorder.received[group].splice(0).length + repeats
       expected.unshift(`${group}: received ${count} records from orders: it ${start}`)
     }
     await runOnce(
