@@ -49,7 +49,8 @@ export const EXCLUSIONS: Readonly<Record<string, readonly string[]>> = {
       POST /transactions/abort, POST /topics/{topic}/edited-record, GET /schemas/{subject}/{version},
       GET /schemas/{subject}/{version}/example, POST /schemas/{subject}/register,
       POST /schemas/{subject}/check, POST /schemas/{subject}/delete,
-      POST /schemas/{subject}/serialize`),
+      POST /schemas/{subject}/serialize, GET /topics/{topic}/schemas, POST /topics/{topic}/serialize,
+      GET /topics/{topic}/example`),
   ],
   'It grows with users, requests or an uploaded capture, which this benchmark does not vary.': [
     ...commands('users, wait request, acls needed'),
