@@ -159,11 +159,12 @@ function withoutCommittedOffset({
   return [finding('no-committed-offset', text)]
 }
 
-function outsideLog({ group: { partitions } }: DiagnosisContext): readonly Finding[] {
+function outsideLog({ group: { partitions, members } }: DiagnosisContext): readonly Finding[] {
   return partitions.flatMap((place) => {
     const { topic, committed, logStartOffset = 0, highWatermark = Infinity } = place
     const state = outsideLogText(committed ?? -1, { logStartOffset, highWatermark })
-    if (state === undefined) return []
+    // A running member can have read the deleted records since this commit, as Kafka Streams has before a purge.
+    if (state === undefined || (members.length > 0 && committed! < logStartOffset)) return []
     const text = `The group has committed offset ${committed} of ${partitionName(place)}: ${state}.`
     const facts = { unreadPartitions: [{ topic, partition: place.partition }] }
     return finding('commit-outside-log', text, { see: ['topics', topic], facts })

@@ -115,3 +115,11 @@ t.test('different subscriptions in one group are reported', async (t) => {
   const mixed = group({ members: [member('packer', [0]), other], partitions })
   t.match(diagnose(mixed), /^no-assignment: shipper .* different topics \(orders and parcels\)\.$/)
 })
+
+t.test('a commit before the log start is reported only without members', async (t) => {
+  const purged = [partition(0, { committed: 3, logStartOffset: 5 })]
+  t.equal(diagnose(group({ partitions: purged })), '')
+  t.match(diagnose(group({ partitions: purged, members: [] })), /^commit-outside-log: .* 2 unread/)
+  const beyond = [partition(0, { committed: 6 })]
+  t.match(diagnose(group({ partitions: beyond })), /^commit-outside-log: .* beyond the end/)
+})
