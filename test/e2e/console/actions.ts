@@ -170,7 +170,7 @@ export const ACTIONS: Readonly<Record<string, Action>> = {
         return membersOf(scene)
       }
     },
-    open: dialog(/^Remove/),
+    open: dialog(/^Remove: /),
   },
   'POST /console/api/transactions/abort': {
     path: 'transactions',

@@ -2,9 +2,12 @@
 
 import { Kafka, logLevel } from 'kafkajs'
 import { type Test, t } from '#tap'
+import { silentLogger } from '../../../../../src/env/logger.ts'
 import { type Seed, startBroker, startCluster } from '../../../../../src/index.ts'
 import { EndTxnRequest, EndTxnResponse } from '../../../../../src/protocol/schema/end-txn.ts'
 import { Admin } from '../../../../../src/tools/admin/admin.ts'
+import { route } from '../../../../../src/tools/http/route.ts'
+import { Router } from '../../../../../src/tools/http/router.ts'
 import { assertMatch } from '../../../../support/assert-match.ts'
 import { kafkaAt } from '../../../../support/client/kafka-fixture.ts'
 import { until } from '../../../../support/until.ts'
@@ -144,6 +147,12 @@ t.test('a fence applies to the shown producer, also after it has bumped its epoc
   t.equal((await stale()).error.code, 'TARGET_CHANGED')
   t.strictSame(await busy(), { done: true })
   t.strictSame(await (await show())(), { done: true })
+
+  producer = await admin.initProducerId('tx')
+  const unobserved = await show()
+  await fetch(`${broker.controlUrl}/console/api/exchanges`, { method: 'DELETE' })
+  await endTransaction()
+  t.equal((await unobserved()).error.code, 'TARGET_CHANGED', 'the capture has a gap')
 })
 
 t.test('an open transaction blocks only the groups that read committed records', async (t) => {
@@ -187,6 +196,8 @@ t.test('the batches of a compacted segment are not read at their earlier positio
   const { revision } = await first()
   await topic.produce({ key: 'k', value: 'b' })
   const { batches } = await call(`${log}/segments/0?revision=${revision}`)
+  const rest = await call(`${log}/segments/0?from=${batches[1].position}`)
+  t.strictSame(rest.batches, [batches[1]])
   t.equal((await first()).revision, revision, 'an append changes no position')
   await broker.clock.advance('1m')
   await topic.produce({ key: 'other', value: 'c' })
@@ -253,4 +264,31 @@ t.test('the preview of an import shows the values as their schema stores them', 
   })
   const file = { name: 'a.csv', base64: btoa('age\n30\n'), dryRun: true }
   assertMatch(t, (await call('topics/users/import-file', file)).preview, [{ value: '{"age":30}' }])
+})
+
+t.test('a saved capture does not attribute an injected error to its typical cause', async (t) => {
+  const { broker, call } = await start(t, { topics: { orders: { partitions: 1 } } })
+  await call('capture')
+  broker.faults.add({ kind: 'error', api: 'Produce', error: 'NOT_LEADER_OR_FOLLOWER', times: 1 })
+  const producer = new Kafka({ ...broker.clients.kafkajs(), logLevel: logLevel.NOTHING }).producer()
+  await producer.connect()
+  await producer.send({ topic: 'orders', messages: [{ value: 'a' }] })
+  await producer.disconnect()
+  const saved = await fetch(`${broker.controlUrl}/console/api/exchanges.pcapng`)
+  const base64 = Buffer.from(await saved.arrayBuffer()).toString('base64')
+  const { file } = await call('exchanges/open', { base64 })
+  const { exchanges } = await call(`exchanges?file=${file}&filter=error:*`)
+  const { story } = await call(`exchanges/${exchanges[0].number}?file=${file}`)
+  t.match(story.text, /NOT_LEADER_OR_FOLLOWER/)
+  t.notMatch(story.causes.join(), /Typical/)
+})
+
+t.test('an unexpected error shows its message, and where the log is', async (t) => {
+  const handle = () => Promise.reject(new RangeError('a bug'))
+  const routes = [route({ method: 'GET', path: '/bug', handle })]
+  const router = new Router({ routes, context: undefined, logger: silentLogger })
+  const request = { method: 'GET', target: '/bug', headers: {}, body: Buffer.alloc(0) }
+  const { status, body } = await router.respond(request as never)
+  t.equal(status, 500)
+  t.match(String(body), /Unexpected error in samsa: a bug.*stack trace is in the log/)
 })
