@@ -258,6 +258,8 @@ const SITUATIONS: Record<string, () => Promise<unknown>> = {
   'a leader change': async () => {
     const leader = await cluster.waitForLeader('orders')
     for (const rule of OUTAGE_RULES) possible.add(rule)
+    // A member that lost its coordinator can join again, within a minute of the restarts above.
+    possible.add('repeated-joins')
     await leader.stop()
     await producer.sendBatch(inputs(20))
     await caughtUp()
