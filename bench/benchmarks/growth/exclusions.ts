@@ -33,7 +33,8 @@ export const EXCLUSIONS: Readonly<Record<string, readonly string[]>> = {
     ...pages(`GET /about, GET /cluster/brokers/{nodeId}/settings, GET /capture, DELETE /exchanges,
       GET /reference/apis, GET /reference/apis/{name}, GET /reference/apis/{name}/example,
       GET /reference/conversations, GET /reference/rules, GET /reference/terms,
-      GET /reference/messages/{name}, GET /reference/errors`),
+      GET /reference/messages/{name}, GET /reference/errors, GET /writes/{writeId},
+      POST /writes/{writeId}/stop`),
   ],
   'It handles one record, request, schema, user, ACL, member or transaction.': [
     ...commands(`schemas versions, schemas show, schemas check, schemas delete, schemas level, schemas set-level,

@@ -6,11 +6,13 @@ const FILES = {
   [`a/${FILE}`]: 'port: 0\nseed: [events.jsonl, seeds/topics.yaml]',
   'a/events.jsonl': '{"id":"a"}\n',
   'a/seeds/topics.yaml':
-    'topics: { events: { valueSchema: { file: ../event.proto, message: Event } } }',
+    'topics: { events: { valueSchema: { file: ../event.proto, message: Event, protoPath: ../vendor } } }',
   'a/event.proto':
-    'syntax = "proto3"; message Meta { bool b = 1; } message Event { string id = 1; }',
-  'a/later.yaml': 'topics: { later: { valueSchema: { file: event.proto } } }',
+    'syntax = "proto3"; import "id.proto"; message Meta { bool b = 1; } message Event { string id = 1; }',
+  'a/vendor/id.proto': 'syntax = "proto3"; message Id {}',
+  'a/later.yaml': 'topics: { later: { valueSchema: { file: event.proto, protoPath: [vendor] } } }',
   'a/src/rows.jsonl': '{"id":"b"}\n',
+  'a/src/flags.bin': '\x09abcdefgh\n',
   'a/src/flags.jsonl': '{"b":true}\n',
 }
 const SILENT = { exitCode: 0, stderr: '' }
@@ -25,7 +27,27 @@ t.test("commands use the schemas of the project's broker, and of its later seeds
   t.match(await run('seed ../later.yaml'), SILENT)
   t.match(await run('produce later --file flags.jsonl'), SILENT)
   t.match(await run('consume later -e --raw'), { stdout: '\x08\x01\n' })
+  t.match(await run('produce later --file rows.jsonl'), {
+    exitCode: 1,
+    stderr: /"id" is unknown. The message Event has these fields.*event.proto .*run samsa up/s,
+  })
+  await run('produce events --raw --file flags.bin')
+  t.match(await run('records events'), {
+    stderr: /it does not match the given schema: .*wire type/,
+  })
 })
+
+t.test(
+  "commands for a local broker without a project use the project file's schemas",
+  async (t) => {
+    await using machine = new Machine(t, { ...FILES, 'b/empty': '' })
+    const { stdout } = await machine.run('b', 'start --background --no-project --port 0 --json')
+    const run = (line: string) =>
+      machine.run('a/src', `${line} --bootstrap ${JSON.parse(stdout).bootstrapServers}`)
+    t.match(await run('produce events --file rows.jsonl'), SILENT)
+    t.match(await run('consume events -e --raw'), { stdout: '\n\x01b\n' })
+  },
+)
 
 t.test('commands for another cluster use the schemas of the project file', async (t) => {
   await using machine = new Machine(t, FILES)

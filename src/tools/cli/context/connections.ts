@@ -107,8 +107,8 @@ export class LazyConnections implements Connections {
 
   readonly topicBindings = once(async (): Promise<TopicBindings> => {
     if (this.#usesControlApi) return new Map((await this.#openRoute()).entry.bindings)
-    const entries = (await this.#target()).broker?.state.bindings
-    return entries === undefined ? projectBindings() : new Map(entries)
+    const { bindings = [], project } = (await this.#target()).broker?.state ?? {}
+    return bindings.length > 0 || project !== undefined ? new Map(bindings) : projectBindings()
   })
 
   /** Call this before {@link virtualMs}. */

@@ -12,7 +12,7 @@ import { parseSubject } from '../../schema-registry/state/subject-name.ts'
 import { MAX_SCHEMA_MIB, SchemaFiles } from './schema-files.ts'
 import { schemaContent } from './schema-seed.ts'
 import type { Seed, TopicSeed } from './seed.ts'
-import { fileOf, SCHEMA_FIELDS } from './seed-bindings.ts'
+import { fileOf, SCHEMA_FIELDS, type SeedSchema } from './seed-bindings.ts'
 import { pathIn, requireFile, type SeedStorage } from './seed-storage.ts'
 
 /**
@@ -31,9 +31,10 @@ export async function withBoundFiles(
     for (const field of SCHEMA_FIELDS) {
       const file = fileOf(topic?.[field])
       if (file === undefined) continue
-      const { message } = topic![field] as { readonly message?: string }
+      const { message, protoPath = [] } = topic![field] as Extract<SeedSchema, { file: string }>
+      const roots = [protoPath].flat().map((each) => pathIn(directory, each))
       try {
-        const schema = { ...(await readSchema(file, directory, storage)), message }
+        const schema = { ...(await readSchema(file, directory, storage, roots)), message }
         // The sender of an upload has checked it, and parsing would stall the broker.
         if (storage.limits === undefined) await checkSchema(schema)
         loaded.set(name, { ...loaded.get(name), [field]: schema })
@@ -49,12 +50,13 @@ async function readSchema(
   file: string,
   directory: string,
   storage: SeedStorage,
+  protoPaths: readonly string[],
 ): Promise<FileSchema> {
   const schema = textOf(requireFile(storage, pathIn(directory, file), MAX_SCHEMA_MIB))
   const schemaType = schemaTypeOfFile(file, schema)
   if (schemaType === undefined)
     throw new TypeError(`${file}: the name of a schema file must end in .avsc, .json or .proto`)
-  const files = new SchemaFiles({}, directory, storage)
+  const files = new SchemaFiles({}, directory, storage, protoPaths)
   const { content, subjects } = await files.resolveFile(file, { schema, schemaType }, [])
   const source = sourceOf('', content, ({ subject }) =>
     schemaContent(subjects[parseSubject(subject).name]!.versions![0]!),

@@ -10,12 +10,16 @@ import { objectAt } from '../../record-io/values/record-seed.ts'
 
 /**
  * A topic's schema: a subject of the registry, or an `.avsc`, `.json` or `.proto` file for data without a schema id.
- * `message` selects a Protobuf message (default: the first).
+ * `message` selects a Protobuf message (default: the first), and `protoPath` is a further directory of imports.
  */
 export type SeedSchema =
   | string
   | { readonly subject: string; readonly message?: string | undefined }
-  | { readonly file: string; readonly message?: string | undefined }
+  | {
+      readonly file: string
+      readonly message?: string | undefined
+      readonly protoPath?: string | readonly string[] | undefined
+    }
 
 type TopicSchemas = {
   readonly [F in (typeof SCHEMA_FIELDS)[number]]?: SeedSchema | null | undefined
@@ -32,9 +36,11 @@ export function checkSeedSchema(at: string, value: unknown): void {
   if (value === undefined || value === null || typeof value === 'string') return
   if (typeof value !== 'object' || Array.isArray(value))
     throw invalidKey(at, 'must be a subject name, or an object with subject or file')
-  const fields = objectAt(at, value, ['subject', 'file', 'message'])
-  for (const [name, text] of Object.entries(fields)) {
-    if (text !== undefined && (typeof text !== 'string' || text === ''))
+  const known = 'subject' in value && !('file' in value) ? [] : ['protoPath']
+  const fields = objectAt(at, value, ['subject', 'file', 'message', ...known])
+  for (const [name, given] of Object.entries(fields)) {
+    const texts = name === 'protoPath' ? [given].flat() : [given]
+    if (given !== undefined && texts.some((text) => typeof text !== 'string' || text === ''))
       throw invalidKey(`${at}.${name}`, 'must be a string that is not empty')
   }
   if ((fields.subject === undefined) !== (fields.file === undefined)) return

@@ -54,6 +54,7 @@ const schemaBinding = (part: string) =>
           subject: text('A subject, whose latest schema is used.'),
           file: text('An .avsc, .json or .proto file, for data without a schema id.'),
           message: text('The Protobuf message. Default: the first.'),
+          protoPath: either(text(), list(text()), "Further directories of the file's imports."),
         },
       ),
       `The schema of the ${part}s: a subject, or an object with subject or file (default: TOPIC-${part}, if it exists). Null selects none.`,

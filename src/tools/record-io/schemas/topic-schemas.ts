@@ -43,5 +43,8 @@ export async function keepsOwnEncoding(
 }
 
 /** Explains why a schema applies although no option names it. */
-export const defaultSchemaText = (names: readonly string[]): string =>
-  `The topic uses the schema of ${names.join(' and ')}`
+export function defaultSchemaText(names: readonly string[]): string {
+  const text = `The topic uses the schema of ${names.join(' and ')}`
+  const hasFile = names.some((name) => /\.(avsc|json|proto)$/i.test(name))
+  return hasFile ? `${text} (if you have edited it, run samsa up)` : text
+}

@@ -123,7 +123,12 @@ function decodeValue(decoder: Decoder, work: DataWork, data: Buffer): DecodedTex
     if (reader.type !== type) throw new Error(`the data is ${type}, not ${reader.type}`)
     return decoder.resolve(work, data, reader)
   } catch (error) {
-    const problem = `a consumer with the given schema cannot read it: ${(error as Error).message}`
+    // Without the writer's schema, Protobuf is read more strictly than by a consumer.
+    const isStrict = type === 'PROTOBUF' && reader.source === work.source
+    const verdict = isStrict
+      ? 'it does not match the given schema'
+      : 'a consumer with the given schema cannot read it'
+    const problem = `${verdict}: ${(error as Error).message}`
     return { problem, isForReader: true }
   }
 }

@@ -1,6 +1,6 @@
 import type { DescFile, DescMessage } from '@bufbuild/protobuf'
 import type { GrowingBuffer } from '../../../util/growing-buffer.ts'
-import type { JsonIndex } from '../../../util/json-index.ts'
+import { type JsonIndex, ROOT } from '../../../util/json-index.ts'
 import type { Schema } from './load.ts'
 import { MessageEncoder } from './message-encoder.ts'
 import { indexesOf } from './message-indexes.ts'
@@ -22,10 +22,27 @@ export function recordEncoder(
   const encoder = new MessageEncoder(schema.registry, message)
   const prefix = isPlain ? Buffer.alloc(0) : indexPrefix(schema, message)
   return (value, output) => {
-    const { bytes, length } = encoder.encode(value)
-    output.append(prefix)
-    output.appendRange(bytes, 0, length)
+    try {
+      const { bytes, length } = encoder.encode(value)
+      output.append(prefix)
+      output.appendRange(bytes, 0, length)
+    } catch (error) {
+      const meant = messageWithKeys(message, value)
+      if (meant !== message && meant !== undefined)
+        (error as Error).message +=
+          `. The message ${meant.name} has these fields: select it with "message" in the topic's schema, or with --value-message`
+      throw error
+    }
   }
+}
+
+/** Returns a message of the file that has all keys of a value, preferring the given one. */
+function messageWithKeys(given: DescMessage, value: JsonIndex): DescMessage | undefined {
+  if (value.kindOf(ROOT) !== 'object') return undefined
+  const keys = [...value.membersOf(ROOT).keys()]
+  return [given, ...given.file.messages].find(({ fields }) =>
+    keys.every((key) => fields.some(({ name, jsonName }) => key === name || key === jsonName)),
+  )
 }
 
 /** Returns the serialized indexes that select a message. */

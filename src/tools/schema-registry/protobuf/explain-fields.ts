@@ -36,10 +36,11 @@ export class FieldExplanation {
       const source = written.get(field.number)
       const namesake = byName.get(field.name) ?? source
       if (namesake !== source) {
-        // A retired field still has the values of its number.
+        // Each number keeps its values if the field that has moved, or the one in its place, is retired.
+        const successor = read.get(namesake!.number)
         const isHandedOver = isReaderNew
-          ? source === undefined && isRetired(read.get(namesake!.number))
-          : isRetired(source) && !read.has(namesake!.number)
+          ? source === undefined && successor !== undefined && [field, successor].some(isRetired)
+          : source !== undefined && successor === undefined && [source, namesake].some(isRetired)
         if (!isHandedOver) {
           this.#renumbered(field, namesake!)
           continue
@@ -99,15 +100,18 @@ export class FieldExplanation {
     const old = this.#oldOf(reader, writer)
     const other = reader.name === writer.name ? '' : ` into ${reader.name}`
     const change = `The field ${writer.fullName} (number ${writer.number}) is written as ${writer.typeText} and read as ${reader.typeText}${other}`
-    const keepType = `Keep ${old.name} as ${old.typeText} at number ${old.number}, and use a new number for the new type.`
+    const keepType = `${old.name} as ${old.typeText} at number ${old.number}, and use a new number for the new type.`
     const loss = lossOf(reader, writer)
     if (loss !== undefined) {
-      this.findings.push(fails(`${change}, ${loss}.`, keepType))
+      this.findings.push(fails(`${change}, ${loss}.`, `Keep ${keepType}`))
       return
     }
     this.matches.push([reader, writer])
     const condition = conditionOf(reader, writer)
-    if (condition !== undefined) this.findings.push(warns(`${change}, ${condition}.`, keepType))
+    if (condition !== undefined)
+      this.findings.push(
+        warns(`${change}, ${condition}.`, `If that changes its meaning, keep ${keepType}`),
+      )
     if (reader.name !== writer.name && ![reader.label, writer.label].includes('entry')) {
       this.findings.push(
         warns(
@@ -117,6 +121,14 @@ export class FieldExplanation {
       )
     }
     if (writer.label === 'optional') this.#absent(reader, writer)
+    if (writer.label === 'optional' && writer.hasPresence && reader.hasPresence === false) {
+      this.findings.push(
+        warns(
+          `The field ${writer.fullName} can be unset in ${this.#ages.writer} records, which consumers cannot distinguish from its default value.`,
+          'That is safe if both mean the same.',
+        ),
+      )
+    }
   }
 
   #absent(reader: WireField, writer: WireField): void {
@@ -137,8 +149,6 @@ export class FieldExplanation {
   }
 
   #oneofs(reader: WireMessage, writer: WireMessage, written: ReadonlyMap<number, WireField>): void {
-    const read = byNumber(reader)
-    const writtenOneofs = Map.groupBy(writer.fields(), ({ oneof }) => oneof)
     for (const oneof of reader.desc?.oneofs ?? []) {
       const sources = oneof.fields.flatMap(({ number }) => written.get(number) ?? [])
       const origins = new Set(sources.map((field) => field.oneof ?? field))
@@ -150,12 +160,14 @@ export class FieldExplanation {
           ),
         )
       }
-      const origin = sources[0]?.oneof
-      const unknown = origin && writtenOneofs.get(origin)!.filter(({ number }) => !read.has(number))
-      if (!unknown?.length) continue
+    }
+    const read = byNumber(reader)
+    for (const { name, fields } of writer.desc?.oneofs ?? []) {
+      const unknown = fields.filter(({ number }) => !read.has(number))
+      if (unknown.length === 0 || unknown.length === fields.length) continue
       this.findings.push(
         warns(
-          `The oneof ${reader.name}.${oneof.name} of the ${this.#ages.reader} schema lacks ${listText(unknown.map(({ name }) => name))}, so consumers can find it unset.`,
+          `The oneof ${writer.name}.${name} can have ${listText(unknown.map((each) => each.name))} in ${this.#ages.writer} records, which the ${this.#ages.reader} schema lacks. Consumers then find its other fields unset.`,
           this.#isReaderNew
             ? 'Keep the fields of the oneof.'
             : 'Update all consumers before any producer sets a new field of it.',

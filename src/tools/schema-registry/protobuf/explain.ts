@@ -25,8 +25,16 @@ function recordsOf(file: DescFile): DescMessage[] {
       for (const { message } of type.fields) if (message !== outer) parts.add(message)
     }
   }
-  const records = file.messages.filter((message) => !parts.has(message))
-  return records.length > 0 ? records : file.messages.slice(0, 1)
+  const roots = file.messages.filter((message) => !parts.has(message))
+  return roots.length > 0 ? roots : file.messages.slice(0, 1)
+}
+
+/** Tests whether a file marks a message as something other than a current record. */
+function isAuxiliary(message: DescMessage): boolean {
+  const methods = message.file.services.flatMap((service) => service.methods)
+  return (
+    message.deprecated || methods.some(({ input, output }) => [input, output].includes(message))
+  )
 }
 
 /** Finds a type by its name, also in another package or an imported file. */
@@ -107,7 +115,13 @@ class Explanation {
           ),
         )
       } else if (this.#isReaderNew) {
-        this.#findings.push(fails(missing, 'Keep the message and its name.'))
+        const finding = isAuxiliary(writer) ? warns : fails
+        this.#findings.push(
+          finding(
+            missing,
+            'Keep the message while a topic has such records. To remove it later, first add "option deprecated = true;".',
+          ),
+        )
       } else {
         const remedy = 'Update all consumers before any producer writes it as a whole record.'
         this.#findings.push(warns(missing, remedy))

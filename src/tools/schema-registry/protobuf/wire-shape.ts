@@ -30,6 +30,8 @@ export interface WireField extends WireType {
   readonly label: 'optional' | 'required' | 'repeated' | 'map' | 'entry'
   readonly isGroup?: boolean
   readonly isDeprecated?: boolean
+  /** Whether a consumer can distinguish an absent value from the default. */
+  readonly hasPresence?: boolean
   readonly oneof?: DescOneof | undefined
   /** The declared default. */
   readonly defaultValue?: unknown
@@ -86,6 +88,7 @@ export class WireMessages {
       isGroup,
       typeText,
       label: field.presence === Presence.LEGACY_REQUIRED ? 'required' : 'optional',
+      hasPresence: field.presence !== Presence.IMPLICIT,
       oneof: field.oneof,
       defaultValue: field.fieldKind === 'message' ? undefined : field.getDefaultValue(),
     }

@@ -9,7 +9,7 @@ import { directoryOf } from '../../../embedded/seed/seed-storage.ts'
 import type { Formats } from '../../../schema-registry/formats.ts'
 import type { CompatibilityLevel } from '../../../schema-registry/model.ts'
 import { reviewChange } from '../../../schema-registry/review.ts'
-import type { Review } from '../../../schema-registry/review-model.ts'
+import { directionsOf, type Review } from '../../../schema-registry/review-model.ts'
 import { reviewLines } from '../../../schema-registry/review-text.ts'
 import type { CommandContext, CommandOutput } from '../../context/command.ts'
 import { escapeControls } from '../../terminal/terminal.ts'
@@ -98,6 +98,10 @@ function outputOf(call: CheckCall, results: Results, level: CompatibilityLevel):
   const { reviews, unchanged, added, deleted } = results
   const against = call.value('against')!
   const breaking = reviews.filter(({ isSafe }) => !isSafe).map((review) => review.new)
+  const doubtful = reviews.filter(
+    ({ isSafe, comparisons }) =>
+      isSafe && directionsOf(level).some((each) => comparisons[0]![each].findings.length > 0),
+  )
   const sharedImports = [...results.sharedImports]
   const lines = [
     ...reviews.flatMap((review) => [...reviewLines(review), '']),
@@ -105,6 +109,7 @@ function outputOf(call: CheckCall, results: Results, level: CompatibilityLevel):
     ...deleted.map((file) => `Not compared: ${file} is deleted.`),
     ...sharedImports.map((file) => `Not compared: the import ${file} is not in ${against}.`),
     `Since ${against}: ${reviews.length} changed ${plural(reviews.length, 'schema')}, ${unchanged.length} unchanged.`,
+    ...doubtful.map((review) => `Check the meaning of the changes in ${review.new}.`),
     breaking.length === 0
       ? `No change breaks consumers at the level ${level}.`
       : `Consumers break at the level ${level}: ${breaking.join(', ')}`,

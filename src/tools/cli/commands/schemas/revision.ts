@@ -29,7 +29,7 @@ export class Revision implements SchemaStorage {
     this.name = name
     const toRoot = git(directory, ['rev-parse', '--show-cdup']).toString().trim()
     this.#root = absolutePath(`${directory}/${toRoot}`).replace(/\/?$/, '/')
-    this.#commit = this.#resolve()
+    this.#commit = this.#branchPoint(this.#resolve())
     const inTree = (...args: string[]): string[] =>
       partsOf(git(this.#root, args)).map((path) => this.#root + path)
     this.files = new Set(inTree('ls-tree', '-r', '-z', '--name-only', this.#commit))
@@ -56,8 +56,17 @@ export class Revision implements SchemaStorage {
     } catch (cause) {
       throw withAdvice(
         new Error(`the repository ${this.#root} has no revision ${this.name}`, { cause }),
-        'A CI checkout often has only one commit, so fetch that revision first',
+        'Name one branch, tag or commit. A CI checkout often has only one commit, so fetch it first',
       )
+    }
+  }
+
+  /** Omits what the revision has gained since the current branch left it. A shallow clone may not show that. */
+  #branchPoint(commit: string): string {
+    try {
+      return git(this.#root, ['merge-base', commit, 'HEAD']).toString().trim()
+    } catch {
+      return commit
     }
   }
 

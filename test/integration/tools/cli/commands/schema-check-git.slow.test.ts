@@ -98,6 +98,20 @@ t.test('an ignored import is reported, and a link is followed', async (t) => {
   t.equal(code, 1)
 })
 
+t.test('a branch is not blamed for later changes of its target', async (t) => {
+  const { root, file, git, commit } = repository(t, { 'money.proto': money('int32') })
+  git('branch', 'change')
+  file('money.proto', money('int64'))
+  commit()
+  git('switch', '--quiet', 'change')
+  t.match(await check('--against', 'main', root), { out: /0 changed schemas/, code: 0 })
+  file('money.proto', money('int32').replace('units', 'cents'))
+  t.match(await check('--against', 'main', root), {
+    out: /Check the meaning.*money.proto/,
+    code: 0,
+  })
+})
+
 t.test('nothing passes without a comparison', async (t) => {
   const { root, path } = repository(t, { 'a.proto': money('int64'), 'docs/index.md': '' })
   await t.rejects(check('--against', 'origin/main', root), /no revision origin\/main.*fetch/s)
