@@ -60,6 +60,8 @@ export class CommandCluster {
   operator!: ClusterClient
   /** Whether commands have only the permissions of {@link COMMAND_PRINCIPAL}. */
   restrictsCommands = false
+  /** Further settings of the nodes that start from now on. */
+  settings: Record<string, number> = {}
   readonly #disks = new Map<number, SimulatedDisk>()
   readonly #running = new Map<number, RunningNode>()
 
@@ -132,6 +134,7 @@ export class CommandCluster {
     this.#running.set(id, node)
     const properties = {
       ...SETTINGS,
+      ...this.settings,
       'node.id': id,
       'process.roles': isController ? 'controller' : 'broker',
       listeners: isController ? `CONTROLLER://${name}:9093` : `PLAINTEXT://${name}:9092`,

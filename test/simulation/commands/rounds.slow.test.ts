@@ -5,9 +5,14 @@ import { t } from '#tap'
 import { ConfigResourceType } from '../../../src/metadata/config/resource.ts'
 import { CLOSE_CONNECTION } from '../../../src/network/handler.ts'
 import type { Exchange } from '../../../src/network/interceptor.ts'
-import { producerId, setProducerId, updateChecksum } from '../../../src/protocol/records/batch.ts'
+import {
+  baseSequence,
+  producerId,
+  setProducerId,
+  updateChecksum,
+} from '../../../src/protocol/records/batch.ts'
 import type { ProduceResponse } from '../../../src/protocol/schema/produce.ts'
-import { CommandCluster } from './cluster.ts'
+import { BROKER_IDS, CommandCluster } from './cluster.ts'
 import { COMMAND_MACHINE, type CommandProcess, samsa } from './command-process.ts'
 import { refuse, setQuota } from './disturbances.ts'
 import { ModelTopic } from './model-topic.ts'
@@ -63,21 +68,23 @@ function loseResponses(cluster: CommandCluster, answered: number, applied: numbe
   })
 }
 
-/** Answers the first Produce requests, and holds the others back. @returns a function that delivers those once */
+/** Answers the first Produce requests, and holds the others back. @returns a function that delivers each batch once */
 function holdRequests(cluster: CommandCluster, answered: number): () => Promise<void> {
   let count = 0
-  const held: (() => unknown)[] = []
+  const held = new Map<string, () => unknown>()
   cluster.hooks.add((api, exchange, proceed) => {
     if (api !== 'Produce' || ++count <= answered) return undefined
     const partitionData = batchesIn(exchange).map(({ index, records }) => {
       return { index, records: Buffer.from(records!) }
     })
     const request = { ...(exchange.request as object), topicData: [{ name: 't', partitionData }] }
-    held.push(() => proceed(request))
+    held.set(String(baseSequence(partitionData[0]!.records, 0)), () => proceed(request))
     return cluster.sleep(50).then(() => CLOSE_CONNECTION)
   })
   return async () => {
-    for (const deliver of held.splice(0)) await deliver()
+    const requests = [...held.values()]
+    held.clear()
+    for (const deliver of requests) await deliver()
   }
 }
 
@@ -284,7 +291,11 @@ t.test('the retry of old records adds no duplicate after their producer has expi
     const topic = await createTopic(cluster, 1)
     const rows = rowsOf(values(2500), Math.floor(cluster.world.clock.now()) - 2 * DAY_MS)
     /** Loses one response. @param expires whether the leader then forgets the producer */
-    const write = async (lost: number, expires: boolean, mayRead = true): Promise<CommandProcess> => {
+    const write = async (
+      lost: number,
+      expires: boolean,
+      mayRead = true,
+    ): Promise<CommandProcess> => {
       await topic.recreate()
       let count = 0
       cluster.hooks.clear()
@@ -307,6 +318,43 @@ t.test('the retry of old records adds no duplicate after their producer has expi
         exitCode: 1,
         stderr: /t-0 may have .* line \d001 .* twice/,
       })
+  }),
+)
+
+t.test('a late copy of old records is reported if their producer has expired', (t) =>
+  CommandCluster.run(1, async (cluster) => {
+    cluster.settings = { 'producer.id.expiration.check.interval.ms': 1000 }
+    for (const id of BROKER_IDS) {
+      await cluster.stop(id)
+      await cluster.startNode(id)
+    }
+    const topic = await createTopic(cluster, 1)
+    const rows = rowsOf(values(3500), Math.floor(cluster.world.clock.now()) - 2 * DAY_MS)
+    const write = (...flags: string[]) =>
+      samsa(cluster, ['import', 't', '-', '--rows=records', ...flags], rows)
+    for (const arrival of [0, 1, 2, 'never']) {
+      await topic.recreate()
+      const deliver = holdRequests(cluster, 1)
+      const failed = await write()
+      cluster.hooks.clear()
+      let count = 0
+      cluster.hooks.add((api, _, proceed) =>
+        api === 'Produce' && count++ === arrival
+          ? cluster
+              .sleep(2000)
+              .then(deliver)
+              .then(() => cluster.sleep(2000))
+              .then(() => proceed())
+          : undefined,
+      )
+      const resumed = await write(`--resume=${adviceOf(failed)}`)
+      cluster.hooks.clear()
+      const start = { 0: 1000, 1: 1001, 2: 2001 }[arrival as 0]
+      const report = new RegExp(`t-0 has duplicates at the offsets ${start} to ${start + 999}`)
+      t.match(resumed, start === undefined ? { exitCode: 0 } : { exitCode: 1, stderr: report })
+      if (start !== undefined) t.match(resumed.stderr, /3500 of 3500 records were written/)
+      t.equal((await stored(topic)).length, start === undefined ? 3500 : 4500)
+    }
   }),
 )
 

@@ -5,6 +5,7 @@ import { buildBatchOf } from '../../../protocol/records/builder.ts'
 import { CompressionType } from '../../../protocol/records/index.ts'
 import type { LogPosition, Producer } from '../../cluster-client/producer-batches.ts'
 import type { BatchFailure } from './batch-failure.ts'
+import { DuplicateWatch } from './duplicate-watch.ts'
 import { type Fence, rowId } from './late-batches.ts'
 import { PackedList } from './packed-records.ts'
 import { type BatchRows, batchesOf, type PartitionRows } from './partitioning.ts'
@@ -43,6 +44,8 @@ export class PartitionQueue {
   #stateTimeMs = Number.NEGATIVE_INFINITY
   /** The offset after the last acknowledged batch. */
   nextOffset: number | undefined
+  /** One for each producer whose batch can arrive again after its state has expired. */
+  readonly watches: DuplicateWatch[] = []
   readonly #fence: Fence | undefined
   readonly partition: number
   readonly producer: Producer | undefined
@@ -56,6 +59,9 @@ export class PartitionQueue {
   add(part: PartitionRows, maxBytes: number, timestamp: number, mayBeAppended = false): void {
     const { producer } = this
     const common = { queue: this, timestamp, mayBeAppended, isAhead: false }
+    const [late] = this.#fence?.open.toSorted((a, b) => a.timestamp - b.timestamp) ?? []
+    if (late !== undefined && timestamp - late.timestamp >= MAX_STATE_AGE_MS)
+      this.watch(late, late.producer!, late.sequence)
     let claimed = 0
     for (const row of this.#fence === undefined ? [] : part.rows) {
       const identity = this.#fence!.claim(rowId(part.records, row))
@@ -70,6 +76,11 @@ export class PartitionQueue {
       this.#nextSequence = incrementSequence(baseSequence, rows.rows.length)
       this.batches.push({ ...rows, ...common, producer, baseSequence })
     }
+  }
+
+  watch(from: LogPosition, { producerId }: Producer, sequence: number): void {
+    if (this.watches.some((each) => each.producerId === producerId)) return
+    this.watches.push(new DuplicateWatch(from, producerId, sequence))
   }
 
   /** Returns where the log can have the first batch. */
@@ -131,6 +142,7 @@ export class PartitionQueue {
     const { producer, bytes, rows } = this.batches.shift()!
     if (producer === this.producer) this.#stateTimeMs = maxTimestamp(bytes!, 0)
     else this.#fence!.onAcknowledged()
+    for (const watch of this.watches) watch.onAcknowledged(offset, rows.length)
     this.nextOffset = offset + rows.length
     this.#sentCount = Math.max(0, this.#sentCount - 1)
   }

@@ -3,6 +3,7 @@ import { hasCode, isRetriable } from '../../../client/retry.ts'
 import { yieldToEventLoop } from '../../../env/time/scheduler.ts'
 import { ErrorCode } from '../../../protocol/errors.ts'
 import { ProduceRequest, ProduceResponse } from '../../../protocol/schema/produce.ts'
+import { addToMessage } from '../../../util/error-message.ts'
 import type { Brokers } from '../../cluster-client/brokers.ts'
 import { noLeaderError } from '../../cluster-client/metadata.ts'
 import { produceRequest } from '../../cluster-client/produce.ts'
@@ -16,6 +17,7 @@ import {
   requestFailure,
   responseFailure,
 } from './batch-failure.ts'
+import type { DuplicateWatch } from './duplicate-watch.ts'
 import type { LateBatches } from './late-batches.ts'
 import { PartitionQueue, type QueuedBatch } from './partition-queue.ts'
 import { MAX_BATCH_BYTES, type PartitionRows, placeOf } from './partitioning.ts'
@@ -96,6 +98,27 @@ export class TopicWriter {
    * @throws KafkaError, which names the invalid record if the broker reports one
    */
   async write(rounds: Iterable<readonly PartitionRows[]>): Promise<void> {
+    try {
+      await this.#writeRounds(rounds)
+    } catch (error) {
+      // The next attempt would not find them.
+      const duplicates = await this.#findDuplicates(false).catch(() => [])
+      if (duplicates.length > 0) addToMessage(error as Error, `. Also, ${duplicates.join('. ')}`)
+      throw error
+    }
+    const duplicates = await this.#findDuplicates(true)
+    if (duplicates.length > 0) throw new Error(duplicates.join('. '))
+  }
+
+  async #findDuplicates(isComplete: boolean): Promise<string[]> {
+    const watches = [...this.#queues.values()].flatMap((queue) => queue.watches)
+    if (watches.length === 0) return []
+    const find = (watch: DuplicateWatch) => watch.find(this.brokers, isComplete)
+    const found = await this.#guard(() => Promise.all(watches.map(find)))
+    return found.filter((each) => each !== undefined)
+  }
+
+  async #writeRounds(rounds: Iterable<readonly PartitionRows[]>): Promise<void> {
     for (const parts of rounds) {
       const largest = this.#enqueue(parts)
       // The user may have to delete a record that is too large, so no later one is written before it.
@@ -251,8 +274,10 @@ export class TopicWriter {
   }
 
   #findLogged(queue: PartitionQueue): Promise<LoggedBatch[] | undefined> {
-    const { producerId } = queue.batches[0]!.producer!
-    return findProducerBatches(this.brokers, queue.positionIn(this.topic.name), producerId)
+    const { producer, baseSequence } = queue.batches[0]!
+    const from = queue.positionIn(this.topic.name)
+    queue.watch(from, producer!, baseSequence)
+    return findProducerBatches(this.brokers, from, producer!.producerId)
   }
 
   /** Acknowledges the batches that the log has. @param logged undefined if the log is unreadable */

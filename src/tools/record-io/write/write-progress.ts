@@ -161,9 +161,11 @@ export class WriteProgress {
   ): void {
     const unconfirmed = [...this.#unconfirmed, ...this.late.open]
     if (this.written === 0 && unconfirmed.length === 0) return
+    // The count of a file includes the rows that earlier attempts have written, and that of a resend does not.
+    const isResend = this.#positions.values().some((routes) => routes.keys().some(hasSource))
     addFailureReport(error, {
       event,
-      amount: `${this.written} of ${count}`,
+      amount: `${isResend ? this.written : this.total} of ${count}`,
       written: [...this.#last.values()],
       resume: advise?.(withUnconfirmed(this.#tokenOf(this.#positions, this.#digest), unconfirmed)),
       unconfirmed: unconfirmedText(unconfirmed),
@@ -232,6 +234,8 @@ function withRows(digest: number, { records, rows }: Batch): number {
 
 const routeOf = (source: number | undefined, partition: number): string =>
   source === undefined ? String(partition) : `${source}:${partition}`
+
+const hasSource = (route: string): boolean => route.includes(':')
 
 /** Moves the positions past a batch, and returns the last row of each route. */
 function advance(
