@@ -56,12 +56,18 @@ function rejectedReadings({ comparisons, level }: Review): Reading[] {
 }
 
 function answerLines(direction: keyof typeof QUESTIONS, { canRead, findings }: Reading): string[] {
+  const others = findings.filter(({ fails }) => !fails)
   const yes = findings.length === 0 ? 'Yes.' : 'Yes, but:'
   return [
     `${QUESTIONS[direction]} ${canRead ? yes : 'No:'}`,
-    ...findings.flatMap(({ cause, remedy }) => [`  - ${cause}`, `    ${remedy}`]),
+    ...findingLines(findings.filter(({ fails }) => fails)),
+    ...(!canRead && others.length > 0 ? ['  Also check:'] : []),
+    ...findingLines(others),
   ]
 }
+
+const findingLines = (findings: Reading['findings']): string[] =>
+  findings.flatMap(({ cause, remedy }) => [`  - ${cause}`, `    ${remedy}`])
 
 function verdictLines(review: Review): string[] {
   const { level, comparisons, isSafe, isCompatible, registryMessages } = review

@@ -111,7 +111,7 @@ const FILE_ADVICE: Readonly<Record<SchemaType, string>> = {
   PROTOBUF: "Specify the imported file's root directory with --proto-path",
 }
 
-const isInvalid = (error: unknown): boolean =>
+export const isInvalid = (error: unknown): boolean =>
   error instanceof RegistryError && error.status === 422
 
 const unlessInvalid = <T>(result: Promise<T>): Promise<T | undefined> =>

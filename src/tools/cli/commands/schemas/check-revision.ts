@@ -2,9 +2,10 @@
 
 import { relative } from 'node:path'
 import { absolutePath } from '../../../../env/disk/absolute-path.ts'
-import { isNamedDirectory, namedPathType } from '../../../../env/disk/host-files.ts'
+import { isNamedDirectory, namedPathType, readNamedFile } from '../../../../env/disk/host-files.ts'
 import { git } from '../../../../env/process/git.ts'
 import { plural } from '../../../../util/format.ts'
+import { MAX_SCHEMA_MIB } from '../../../embedded/seed/schema-files.ts'
 import { directoryOf } from '../../../embedded/seed/seed-storage.ts'
 import type { Formats } from '../../../schema-registry/formats.ts'
 import type { CompatibilityLevel } from '../../../schema-registry/model.ts'
@@ -13,16 +14,26 @@ import { directionsOf, type Review } from '../../../schema-registry/review-model
 import { reviewLines } from '../../../schema-registry/review-text.ts'
 import type { CommandContext, CommandOutput } from '../../context/command.ts'
 import { escapeControls } from '../../terminal/terminal.ts'
+import { isInvalid, type SchemaFile } from '../common/schema-file.ts'
 import { type checkOptions, loadFile } from './options.ts'
 import { Revision } from './revision.ts'
 
 type CheckCall = CommandContext<typeof checkOptions>
+
+interface Check {
+  readonly call: CheckCall
+  readonly formats: Formats
+  readonly level: CompatibilityLevel
+  readonly revision: Revision
+}
 
 interface Results {
   readonly reviews: Review[]
   readonly unchanged: string[]
   readonly added: string[]
   readonly deleted: string[]
+  /** The errors of the old files that are no valid schemas. */
+  readonly invalid: string[]
   /** The imports that are not in the revision. */
   readonly sharedImports: Set<string>
 }
@@ -46,31 +57,48 @@ export async function checkRevision(
     unchanged: [],
     added: [],
     deleted: [],
+    invalid: [],
     sharedImports: new Set(),
   }
   const present = [...paths].filter((path) => namedPathType(path) === 'file')
   const continued = new Set(present.map((path) => revision.earlierPathOf(path)))
   results.deleted.push(...[...paths.difference(continued.union(new Set(present)))].map(shown))
-  for (const path of present) {
-    const edited = await loadFile(call, formats, shown(path))
-    const earlierPath = revision.earlierPathOf(path)
-    if (earlierPath === undefined) {
-      results.added.push(edited.name)
-      continue
-    }
-    const old = await loadFile(call, formats, earlierPath, {
-      byDefault: edited.schemaType,
-      tree: { storage: revision, name: revision.nameOf(earlierPath) },
-    })
-    for (const each of old.importPaths) {
-      if (!revision.files.has(absolutePath(each))) results.sharedImports.add(shown(each))
-    }
-    if (JSON.stringify(old.source) === JSON.stringify(edited.source))
-      results.unchanged.push(edited.name)
-    else results.reviews.push(await reviewChange(formats, edited, [old], level))
-  }
+  for (const path of present) await checkFile({ call, formats, level, revision }, path, results)
   return outputOf(call, results, level)
 }
+
+async function checkFile(check: Check, path: string, results: Results): Promise<void> {
+  const { call, formats, level, revision } = check
+  const earlierPath = revision.earlierPathOf(path)
+  if (earlierPath === undefined) {
+    results.added.push((await loadFile(call, formats, shown(path))).name)
+    return
+  }
+  const edited = await orInvalid(loadFile(call, formats, shown(path)))
+  const old = await orInvalid(
+    loadFile(call, formats, earlierPath, {
+      ...(!(edited instanceof Error) && { byDefault: edited.schemaType }),
+      tree: { storage: revision, name: revision.nameOf(earlierPath) },
+    }),
+  )
+  // A change cannot be blamed for a file that was invalid before, unless it has edited it.
+  const isUnedited = () => revision.read(earlierPath, MAX_SCHEMA_MIB)?.equals(readNamedFile(path))
+  if (edited instanceof Error && !(old instanceof Error && isUnedited())) throw edited
+  if (old instanceof Error || edited instanceof Error) {
+    results.invalid.push((old as Error).message)
+    return
+  }
+  for (const each of old.importPaths) {
+    if (!revision.files.has(absolutePath(each))) results.sharedImports.add(shown(each))
+  }
+  if (JSON.stringify(old.source) === JSON.stringify(edited.source))
+    results.unchanged.push(edited.name)
+  else results.reviews.push(await reviewChange(formats, edited, [old], level))
+}
+
+/** Returns the error of an invalid schema. A missing Protobuf import is still thrown, because an option can supply it. */
+const orInvalid = (loading: Promise<SchemaFile>): Promise<SchemaFile | Error> =>
+  loading.catch((error: Error) => (isInvalid(error.cause) ? error : Promise.reject(error)))
 
 /** Returns the schema files of an argument, in the working tree and in the revision. */
 function schemaFilesOf(call: CheckCall, revision: Revision, argument: string): string[] {
@@ -107,6 +135,7 @@ function outputOf(call: CheckCall, results: Results, level: CompatibilityLevel):
     ...reviews.flatMap((review) => [...reviewLines(review), '']),
     ...added.map((file) => `Not compared: ${file} is new.`),
     ...deleted.map((file) => `Not compared: ${file} is deleted.`),
+    ...results.invalid.map((message) => `Not compared: ${message}`),
     ...sharedImports.map((file) => `Not compared: the import ${file} is not in ${against}.`),
     `Since ${against}: ${reviews.length} changed ${plural(reviews.length, 'schema')}, ${unchanged.length} unchanged.`,
     ...doubtful.map((review) => `Check the meaning of the changes in ${review.new}.`),

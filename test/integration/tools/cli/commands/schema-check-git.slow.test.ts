@@ -112,6 +112,35 @@ t.test('a branch is not blamed for later changes of its target', async (t) => {
   })
 })
 
+t.test('a change fails only for the invalid files that it has edited or broken', async (t) => {
+  const { root, file } = repository(t, {
+    'broken.avsc': '{',
+    'repaired.proto': 'message {',
+    'shop/order.proto': ORDER,
+    'shop/money.proto': money('int64'),
+  })
+  const all = () => check('--against', 'main', root)
+  file('repaired.proto', proto('message M {}'))
+  t.match(await all(), {
+    out: /Not compared: main:broken.avsc.*\nNot compared: main:repaired/,
+    code: 0,
+  })
+  file('shop/money.proto', proto('message Price { int64 units = 1; }'))
+  await t.rejects(all(), /order.proto: .*Money/)
+  file('broken.avsc', '{{')
+  await t.rejects(all(), /broken.avsc: Invalid schema/)
+})
+
+t.test('a failure is listed apart from the other findings', async (t) => {
+  const file = fileWriter(t)
+  const old = file('old.proto', proto('message M { int64 a = 1; int64 b = 2; }'))
+  const { out } = await check(
+    old,
+    file('new.proto', proto('message M { string a = 1; int64 c = 2; }')),
+  )
+  t.match(out, /No:\n.*M.a .*\n.*\n {2}Also check:\n.*Number 2/)
+})
+
 t.test('nothing passes without a comparison', async (t) => {
   const { root, path } = repository(t, { 'a.proto': money('int64'), 'docs/index.md': '' })
   await t.rejects(check('--against', 'origin/main', root), /no revision origin\/main.*fetch/s)
