@@ -146,10 +146,13 @@ export class TestTopic extends InspectedTopic implements TestedTopic {
     records: readonly RecordSeed[],
   ): Promise<readonly RecordSeed[]> {
     const { schemas, bindings, instruments } = this.options
+    const binding = bindings().get(this.name)
+    const override = overrideOf(schemas, part)
+    if (override === undefined && binding?.plain?.[part]) return records
     const resolver = new SchemaResolver({
       topic: this.name,
-      binding: bindings().get(this.name),
-      overrides: { [part]: overrideOf(schemas, part) },
+      binding,
+      overrides: { [part]: override },
       hasSubject: async (subject) =>
         this.#hasRegistry && hasSubject(await instruments.schemas.get(), subject),
     })

@@ -49,6 +49,10 @@ export async function resolveTopic(
   const resolver = new SchemaResolver({
     topic: name,
     binding: context.bindings.get(name),
+    overrides: {
+      key: topic?.keySchema === null ? null : undefined,
+      value: topic?.valueSchema === null ? null : undefined,
+    },
     hasSubject: async (subject, part) =>
       // The serializer reports a missing subject that the topic itself names.
       topic?.[`${part}Schema`] !== undefined ||

@@ -75,8 +75,10 @@ export function bindingsOf(
     for (const part of ['key', 'value'] as const) {
       const given = topic?.[`${part}Schema`]
       if (given === undefined) continue
+      const before = added.get(name) ?? earlier.get(name)
+      const plain = { ...before?.plain, [part]: given === null }
       const schema = typeof given === 'string' ? { subject: given } : given
-      added.set(name, { ...(added.get(name) ?? earlier.get(name)), [part]: schema })
+      added.set(name, { ...before, plain, [part]: schema ?? before?.[part] })
     }
   }
   return added.size === 0 ? earlier : new Map([...earlier, ...added])

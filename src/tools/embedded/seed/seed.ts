@@ -31,9 +31,9 @@ export interface TopicSeed extends RowOptions, TemplateSeed {
   readonly file?: string
   /** Generates the records, instead of `records` or `file`. */
   readonly generate?: GenerateSeed
-  /** The schema of the keys, for the seed and for all later reads and writes (default: the subject `TOPIC-key`, if it exists). Null selects none. */
+  /** The schema of the keys, for the seed and for all later reads and writes (default: the subject `TOPIC-key`, if it exists). Null selects none for this seed's records, and for `topic.produce()`. */
   readonly keySchema?: SeedSchema | null | undefined
-  /** The schema of the values, for the seed and for all later reads and writes (default: the subject `TOPIC-value`, if it exists). Null selects none. */
+  /** The schema of the values, for the seed and for all later reads and writes (default: the subject `TOPIC-value`, if it exists). Null selects none for this seed's records, and for `topic.produce()`. */
   readonly valueSchema?: SeedSchema | null | undefined
 }
 

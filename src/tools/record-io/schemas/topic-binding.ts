@@ -20,8 +20,11 @@ export interface FileSchema extends ReaderSchema {
 
 export type TopicSchema = SchemaChoice | FileSchema
 
-/** Null selects no schema. An absent part uses the subject `TOPIC-key` or `TOPIC-value`, if that exists. */
-export type TopicBinding = { readonly [P in Part]?: TopicSchema | null | undefined }
+/** An absent part uses the subject `TOPIC-key` or `TOPIC-value`, if that exists. */
+export type TopicBinding = { readonly [P in Part]?: TopicSchema | undefined } & {
+  /** The parts for which the last seed has selected no schema. That is the default only of the test API's topic. */
+  readonly plain?: { readonly [P in Part]?: boolean } | undefined
+}
 export type TopicBindings = ReadonlyMap<string, TopicBinding>
 /** {@link TopicBindings} as JSON. */
 export type BindingEntries = readonly (readonly [topic: string, binding: TopicBinding])[]

@@ -105,7 +105,7 @@ export const subjectTest =
         throw withAdvice(new Error(denial, { cause: error }), PLAIN_ADVICE)
     }
     if (isBound) {
-      const problem = `a seed names the subject ${subject} as the ${part} schema of topic ${topic}, but it is not in the registry, or this user cannot read it`
+      const problem = `a seed of the broker or the project names the subject ${subject} as the ${part} schema of topic ${topic}, but it is not in the registry, or this user cannot read it`
       throw withAdvice(
         new Error(problem),
         'Register it, or add --schema-registry URL',

@@ -304,9 +304,9 @@ t.test('a command refuses a topic whose subject is missing', async (t) => {
     ...START,
     seed: { topics: { a: { valueSchema: 'b' } } },
   })
-  await t.rejects(command(broker, 'produce', 'a', '1'), /seed names the subject b/)
+  await t.rejects(command(broker, 'produce', 'a', '1'), /project names the subject b/)
   await broker.seed({ schemas: { c: { versions: [{ schema: '"int"' }] } } })
-  await t.rejects(command(broker, 'produce', 'a', '1'), /seed names the subject b/)
+  await t.rejects(command(broker, 'produce', 'a', '1'), /project names the subject b/)
   await command(broker, 'produce', 'a', '1', '--skip-schemas')
 })
 
@@ -378,6 +378,14 @@ t.test("a later seed's null leaves the records of an earlier seed serialized", a
   ]
   await using broker = await startBroker({ seed })
   t.strictSame(await hexValues(broker, 'pay'), ['000000000102', '61'])
+  await samsa(broker, 'produce', 'pay', '2')
+  await command(broker, 'produce', 'pay', '3')
+  await broker.seed({ topics: { pay: { records: [{ value: 4 }] } } })
+  t.strictSame(
+    (await hexValues(broker, 'pay')).slice(2),
+    ['000000000104', '000000000106', '000000000108'],
+    'and those of commands and later seeds',
+  )
 })
 
 t.test('without a visible registry, the last value shows that a topic has a schema', async (t) => {
