@@ -1,6 +1,6 @@
 // @tools chromium
 // @weight 2
-// @timeout 1800
+// @timeout 900
 
 // Runs every action with a lost response, with a double click after a flood of records, with an early close, and with a target that changes under its dialog.
 
