@@ -35,7 +35,8 @@ t.test('values agree with fastavro, and each verdict with the values', async (t)
       writer: writer!,
       isReaderNew: true,
     })
-    const canRead = findings.every(({ fails }) => !fails)
+    // A rounded number is read without an error. `schema-changes.full.test.ts` compares the values.
+    const canRead = findings.every(({ fails, cause }) => !fails || /rounds large/.test(cause))
     verdicts.add(canRead)
     t.equal(!shown.includes(null), canRead, `seed ${pair.seed}`, { findings })
   }

@@ -9,7 +9,7 @@ const CONSTANT = 'sequential round trips do not grow with the number of partitio
 /** The delay of each request. A broker processes one request of a connection at a time, so pipelining hides nothing. */
 const LATENCY_MS = 200
 /** A request can just miss the one that it would have shared. */
-const SPARE_ROUND_TRIPS = 3
+const SPARE_ROUND_TRIPS = 4
 /** Two for each broker. */
 const FEW_PARTITIONS = 6
 

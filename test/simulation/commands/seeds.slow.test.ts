@@ -69,6 +69,7 @@ const FORMER_VARIED_FAILURES = {
   'both a read and its commit fail': 730156,
   'records expire while an export waits for a transaction': 900009,
   'a request is sent during the search for a responsive broker': 7100526,
+  'a commit fails after its topic has been recreated': 7200958,
 }
 for (const [name, seed] of Object.entries(FORMER_VARIED_FAILURES)) {
   t.test(name, (t) => t.resolves(simulateCommand(seed)))

@@ -1,6 +1,8 @@
 // Implements `samsa consume --group`.
 
+import { hasCode } from '../../../../client/retry.ts'
 import { isStdoutFile } from '../../../../env/process/stdout-file.ts'
+import { ErrorCode } from '../../../../protocol/errors.ts'
 import { partitionName } from '../../../../protocol/topic-partition.ts'
 import { addToMessage, withAdvice } from '../../../../util/error-message.ts'
 import { counted } from '../../../../util/format.ts'
@@ -183,12 +185,22 @@ export class GroupConsumer {
     try {
       await this.#consumer.close()
     } catch (cause) {
+      // An offset of the old topic would skip records of the new one.
+      const isReachable = !hasCode(cause, ErrorCode.BROKER_NOT_AVAILABLE)
+      const recreated = isReachable ? await this.#recreatedTopics() : []
       const advice = this.#consumer.positions
-        .filter(({ isUncommitted }) => isUncommitted)
+        .filter(({ topic, isUncommitted }) => isUncommitted && !recreated.includes(topic))
         .map((position) => this.#commitAdvice(position))
       const problem = `Offset commit failed: ${(cause as Error).message}, so group ${this.#groupId} may receive printed records again`
       throw withAdvice(new Error(problem, { cause }), ...advice)
     }
+  }
+
+  async #recreatedTopics(): Promise<string[]> {
+    const names = this.topics.opened.map(async ({ reader }) =>
+      (await reader.awaitRecreation().catch(() => false)) ? [reader.options.topic] : [],
+    )
+    return (await Promise.all(names)).flat()
   }
 
   #commitAdvice({ topic, partition, offset }: PartitionPosition): string {
