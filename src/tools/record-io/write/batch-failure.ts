@@ -47,7 +47,7 @@ export const possibleDuplicateError = (
   { partition, records, rows }: PartitionRows,
 ): Error =>
   new Error(
-    `${topic}-${partition} may have the records from ${placeOf(records, rows[0]!)} to ${placeOf(records, rows.at(-1)!)} twice. They were repeated after an error, and are so old that the leader may not have recognized them. Checking that needs the Read permission on the topic`,
+    `${topic}-${partition} may have the records from ${placeOf(records, rows[0]!)} to ${placeOf(records, rows.at(-1)!)} twice. They were repeated after an error, and are so old that the leader may not have recognized them. The log could not be checked, because the Read permission is missing or that part is deleted`,
   )
 
 /** Describes a request that has no response. */

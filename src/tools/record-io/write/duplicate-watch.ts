@@ -45,6 +45,6 @@ export class DuplicateWatch {
     this.#acknowledged.clear()
     if (copy === undefined) return undefined
     const last = copy.offset + copy.lastSequence - copy.baseSequence
-    return `${partitionName(this.#from)} has duplicates at the offsets ${copy.offset} to ${last}. A delayed request arrived after the leader had expired its producer, because the records have old timestamps`
+    return `${partitionName(this.#from)} has duplicates at the offsets ${copy.offset} to ${last}. The leader has appended a repeated batch, as it does once it has expired the producer of records with old timestamps`
   }
 }

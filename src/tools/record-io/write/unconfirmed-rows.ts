@@ -23,7 +23,7 @@ interface Extension {
   readonly unconfirmed: readonly UnconfirmedRows[]
   /** The steps of the batches that a leader has confirmed since. */
   readonly steps: readonly string[]
-  /** The batches that a leader lacked when it was asked, but that can still arrive. */
+  /** The batches that were not written at the time of the lookup, but can still arrive. */
   readonly late?: readonly UnconfirmedRows[]
 }
 
