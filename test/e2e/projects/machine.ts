@@ -12,6 +12,7 @@ import type { Test } from '#tap'
 import { isAlive } from '../../../src/env/process/processes.ts'
 import { VERSION } from '../../../src/env/process/version.ts'
 import { directoryWith, type Files, writeFiles } from '../../support/files.ts'
+import { freePorts } from '../../support/ports.ts'
 import { MAIN, Samsa } from '../../support/samsa-command.ts'
 import { until } from '../../support/until.ts'
 
@@ -19,14 +20,21 @@ export const FILE = 'samsa.config.yaml'
 export const OVERRIDE_FILE = 'samsa.config.override.yaml'
 
 /**
+ * The ports that stand in for port 0. A data directory remembers its ports, and the system could assign an ephemeral
+ * one to another test while the broker is stopped. Consecutive machines get different ones.
+ */
+const portSets = await Promise.all(Array.from({ length: 4 }, () => freePorts(60)))
+
+/**
  * Moves the wall clock by DAYS, replaces port 9092 by DEFAULT_PORT, and lists each background broker's process.
+ * Each of FREE_PORTS replaces port 0 once.
  * The first process that creates the directory INTERRUPT_AT is killed or, with PARENT_SIGNAL, sends that signal
  * to its parent. The next broker exits immediately if the file `fail-start` exists.
  */
 const PRELOAD = `
 const fs = require('node:fs')
 const net = require('node:net')
-const { DAYS, DEFAULT_PORT, INTERRUPT_AT, PARENT_SIGNAL, SAMSA_BACKGROUND } = process.env
+const { DAYS, DEFAULT_PORT, FREE_PORTS, INTERRUPT_AT, PARENT_SIGNAL, SAMSA_BACKGROUND } = process.env
 const [now, mkdir] = [Date.now, fs.mkdirSync]
 // samsa ignores a function that does not look native.
 Date.now = Object.assign(() => now() + DAYS * 86400000, { toString: () => String(now) })
@@ -45,6 +53,12 @@ for (const [owner, name] of DEFAULT_PORT ? [[net.Server, 'listen'], [net.Socket,
     return original.apply(this, args)
   }
 }
+const claim = (port) => mkdir(__dirname + '/.ports/' + port, { recursive: true }) !== undefined
+const listen = net.Server.prototype.listen
+net.Server.prototype.listen = function (options, ...rest) {
+  if (options?.port === 0) options.port = Number(FREE_PORTS.split(',').find(claim) ?? 0)
+  return listen.call(this, options, ...rest)
+}
 if (SAMSA_BACKGROUND && require('node:worker_threads').isMainThread) {
   fs.appendFileSync(__dirname + '/brokers', JSON.stringify([process.pid, process.cwd()]) + '\\n')
   if (fs.existsSync(__dirname + '/fail-start')) {
@@ -62,9 +76,11 @@ export class Machine {
   /** The script of the installed release. */
   main = MAIN
   private readonly t: Test
+  readonly #freePorts = portSets.shift()!
 
   constructor(t: Test, files: Files = {}) {
     this.t = t
+    portSets.push(this.#freePorts)
     this.root = realpathSync(directoryWith(t, { ...files, 'preload.cjs': PRELOAD, brokers: '' }))
   }
 
@@ -76,6 +92,7 @@ export class Machine {
       NODE_OPTIONS: `--require ${JSON.stringify(this.path('preload.cjs'))}`,
       DAYS: `${this.days}`,
       DEFAULT_PORT: `${this.defaultPort ?? ''}`,
+      FREE_PORTS: this.#freePorts.join(','),
     }
   }
 
