@@ -100,7 +100,8 @@ export const CONSUMER: Readonly<Partial<Record<ApiName, Expected>>> = {
     // It may commit for the generation that it is just leaving.
     transient: ['REBALANCE_IN_PROGRESS', ['recovers', 'fails: ILLEGAL_GENERATION']],
     permanent: ['GROUP_AUTHORIZATION_FAILED', 'fails: GROUP_AUTHORIZATION_FAILED'],
-    disconnected: 'recovers',
+    // If its fetch loop also has a request on that connection, kafkajs removes its only broker.
+    disconnected: ['recovers', `restarts after ${NO_BROKER}`],
     dropped: 'recovers',
   },
   OffsetCommit: {

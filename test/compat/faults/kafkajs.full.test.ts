@@ -22,7 +22,8 @@ const DELAY_MS = 60
 /** Node.js timers can fire 1 ms early. */
 const ROUNDING_MS = 2
 const THROTTLE_MS = 70
-const REQUEST_TIMEOUT_MS = 1000
+/** Only the dropped request may time out, also on a busy machine. */
+const REQUEST_TIMEOUT_MS = 4000
 const CONCURRENCY = 8
 
 const EXPECTED = { ...PRODUCER, ...CONSUMER } as Readonly<Record<ApiName, Expected>>
