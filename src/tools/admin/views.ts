@@ -155,7 +155,7 @@ export interface GroupView {
    * nothing is left to read, including in partitions without a committed offset and in open
    * transactions. A remainder of only compacted offsets, aborted records and transaction markers
    * does not count. A missing topic or a partition without a leader throws in a test scope; elsewhere, it
-   * counts as 0 and logs a warning.
+   * counts as 0 and logs a warning. A committed offset beyond the end of a partition with records throws.
    */
   lag(topic?: string): Promise<number>
 }

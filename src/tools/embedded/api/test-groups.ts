@@ -4,6 +4,7 @@ import type { Clock } from '../../../env/time/clock.ts'
 import { ErrorCode, KafkaError } from '../../../protocol/errors.ts'
 import { Admin } from '../../admin/admin.ts'
 import { type GroupContext, InspectedGroup } from '../../admin/inspect/inspected-group.ts'
+import { outsideLogText } from '../../admin/inspect/outside-log.ts'
 import { shareOffsets } from '../../admin/inspect/share-groups.ts'
 import type {
   GroupDescription,
@@ -148,6 +149,14 @@ export class TestGroup extends InspectedGroup implements TestedGroup {
   override async lag(topic?: string): Promise<number> {
     const { lag, offsets } = await this.report(topic)
     if (offsets.length === 0) await this.requireExisting()
+    for (const { topic, partition, offset, outsideLog: log } of offsets) {
+      // An empty partition has nothing to read, whatever offset a consumer has kept since a reset.
+      if (log === undefined || log.highWatermark === log.logStartOffset) continue
+      if (offset < log.logStartOffset) continue
+      const cause = `its committed offset ${offset} in ${topic}-${partition} is ${outsideLogText(offset, log)}`
+      const message = `The lag of group ${this.groupId} is unknown: ${cause}`
+      throw new KafkaError(ErrorCode.OFFSET_OUT_OF_RANGE, message)
+    }
     if (lag !== null) return lag
     return this.#rejectUnknownLag()
   }

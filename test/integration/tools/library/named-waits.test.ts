@@ -7,6 +7,7 @@ import { silentLogger } from '../../../../src/env/logger.ts'
 import { startBroker } from '../../../../src/index.ts'
 import { assertMatch } from '../../../support/assert-match.ts'
 import { disconnectPermanently } from '../../../support/clients/kafkajs.ts'
+import { commandLine } from '../../../support/command-line.ts'
 
 const seed = { topics: { orders: {}, invoices: {}, rates: {} } }
 const NOW = { timeoutMs: 0, settleMs: 0 }
@@ -168,6 +169,31 @@ t.test('a committed offset beyond the end satisfies no wait', async (t) => {
   await commit('2')
   for (const wait of waits)
     await t.rejects(wait(), /committed offset 2 in orders-0, beyond the end offset 1/)
+  const group = broker.group('billing')
+  await t.rejects(
+    group.lag(),
+    /unknown: its committed offset 2 in orders-0 is beyond the end offset 1/,
+  )
   await commit('1')
   for (const wait of waits) await t.resolves(wait())
+  t.equal(await group.lag(), 0)
+})
+
+t.test('an offset outside the log has a lag if the unread records are known', async (t) => {
+  const { broker, produce } = await start(t)
+  const group = broker.group('billing')
+  await group.commit({ orders: 5 })
+  t.equal(await group.lag(), 0, 'the partition is empty')
+  for (let count = 0; count < 3; count++) await produce('orders')
+  await group.commit({ orders: 0 })
+  await commandLine(t).run([
+    'topics',
+    'trim',
+    'orders',
+    '--before',
+    '1',
+    '-b',
+    broker.bootstrapServers,
+  ])
+  t.equal(await group.lag(), 2, 'the first record is deleted')
 })
