@@ -227,7 +227,7 @@ class ShareFetchCall {
     const leaders = new CurrentLeaders(metadata, this.context.listener)
     const topics = new TopicResponses()
     for (const { id, errorCode, records, acquiredRecords } of fetched?.partitions ?? []) {
-      if (!session.shouldInclude(id, errorCode, records.length) && !isFirst) continue
+      if (!isFirst && !session.shouldInclude(id, errorCode, records.length)) continue
       const isNotLeader = errorCode === ErrorCode.NOT_LEADER_OR_FOLLOWER
       const currentLeader = isNotLeader ? leaders.of(id.topic, id.partition) : NO_LEADER_HINT
       topics.add(id, { errorCode, records, acquiredRecords, currentLeader })

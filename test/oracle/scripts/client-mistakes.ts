@@ -166,6 +166,7 @@ async function membership(t: Session): Promise<void> {
   await heartbeat('receives its assignment [NONE]', { memberEpoch }, { until })
   await produceTo(t, 'members', batchOf(['skipped']))
   await awaitShareLoaded(t, 'members', topicId, 1)
+  await a.fetch('omits a partition whose only error was in the first response', [], SHORT_WAIT)
   await produceTo(t, 'members', batchOf(['delivered']))
   await a.fetch('only the later record')
   await heartbeat('leaves [NONE]', { memberEpoch: -1, subscribedTopicNames: null })
