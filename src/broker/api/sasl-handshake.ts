@@ -22,7 +22,7 @@ export const saslHandshake = ({ logger }: { readonly logger: Logger }): Handler 
       if (peer.login === undefined) {
         logger.warn(
           { clientId, listener, mechanism },
-          'Received a SASL handshake on a listener without SASL. Disable SASL in the client' +
+          'Received a SASL handshake on a listener without SASL. Disable SASL in the client ' +
             '(security.protocol=PLAINTEXT, or no sasl option)',
         )
       }
