@@ -337,12 +337,12 @@ export class RequestDispatcher {
     const error = new KafkaError(ErrorCode.UNSUPPORTED_VERSION)
     if (requestApiKey !== ApiKey.ApiVersions) {
       const unsupported = `${apiName(requestApiKey)} v${requestApiVersion} is not served`
+      const usual = this.#served.get(requestApiKey)!
       const isLegacy =
-        includes(handler.request.legacy, requestApiVersion) &&
-        !includes(this.#served.get(requestApiKey)!, requestApiVersion)
+        includes(handler.request.legacy, requestApiVersion) && !includes(usual, requestApiVersion)
       const reason = isLegacy
         ? `${unsupported}; enable it with ${LEGACY_VERSIONS}=true`
-        : unsupported
+        : `${unsupported}; use a version from the ApiVersions response`
       return this.#closeFor(new UnservedRequestError(reason, 0), peer, frame)
     }
     const context = this.#contextOf(header, peer)

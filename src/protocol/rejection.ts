@@ -41,8 +41,19 @@ export type RejectionReason =
     }
   /** The epoch of a fetch session or a share session. */
   | { readonly kind: 'session-epoch'; readonly expected: number; readonly received: number }
-  | { readonly kind: 'unknown-fetch-session'; readonly sessionId: number }
-  | { readonly kind: 'unknown-share-session'; readonly memberId: string }
+  | {
+      readonly kind: 'unknown-fetch-session'
+      readonly sessionId: number
+      /** Completes "because", if the session has ended recently. */
+      readonly end?: string | undefined
+    }
+  | {
+      readonly kind: 'unknown-share-session'
+      readonly groupId: string
+      readonly memberId: string
+      /** Completes "because", if the session has ended recently. */
+      readonly end?: string | undefined
+    }
   | { readonly kind: 'unknown-topic'; readonly topic: string }
   | { readonly kind: 'unknown-topic-id'; readonly topicId: string }
   | { readonly kind: 'unknown-partition'; readonly partition: number; readonly count: number }
@@ -107,9 +118,13 @@ export function describeReason(reason: RejectionReason): string {
     case 'session-epoch':
       return `expected session epoch ${reason.expected}, but received ${reason.received}`
     case 'unknown-fetch-session':
+      if (reason.end) return `fetch session ${reason.sessionId} has ended, because ${reason.end}`
       return `this broker has no fetch session ${reason.sessionId}, and only the epoch 0 opens one`
-    case 'unknown-share-session':
-      return `this broker has no share session of member ${reason.memberId}, and only a ShareFetch with the epoch 0 opens one`
+    case 'unknown-share-session': {
+      const session = `share session of member ${reason.memberId} in group ${reason.groupId}`
+      if (reason.end) return `the ${session} has ended, because ${reason.end}`
+      return `this broker has no ${session}, and only a ShareFetch with the epoch 0 opens one`
+    }
     case 'unknown-topic':
       return `topic ${reason.topic} does not exist`
     case 'unknown-topic-id':

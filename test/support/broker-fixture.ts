@@ -100,6 +100,10 @@ export class FixtureClient {
     return this.client.send(ApiKey[api], version, body, { clientId: this.clientId, timeoutMs })
   }
 
+  close(): void {
+    this.client.close()
+  }
+
   produce(partitions: Readonly<Record<string, readonly number[]>>, acks = -1): Promise<Body> {
     return this.request('Produce', 12, produceBody(partitions, acks))
   }

@@ -475,7 +475,7 @@ async function convertFetched(
       })
     } catch (error) {
       if (!(error instanceof KafkaError)) throw error
-      addRejection(context, error, request)
+      addRejection(context, error, { topic: request.topic, partition: request.partition })
       Object.assign(response, failedPartition(request.partition, error.code))
     }
   }

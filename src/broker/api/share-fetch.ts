@@ -165,7 +165,7 @@ class ShareFetchCall {
   #endWithConnection(session: ShareSession): void {
     const { shareSessions, shares } = this.services
     shareSessions.watch(this.context.peer, session, async (last) => {
-      await endShareSession(this.services, last)
+      await endShareSession(this.services, last, 'the connection that opened it was closed')
       if (!shareSessions.hasGroup(last.groupId)) shares.evictGroup(last.groupId)
     })
   }

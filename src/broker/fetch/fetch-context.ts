@@ -205,7 +205,7 @@ export function fetchContext(
   const { sessionId, sessionEpoch } = request
   const usesTopicIds = version >= VERSION_WITH_TOPIC_IDS
   if (sessionEpoch === INITIAL_EPOCH || sessionEpoch === FINAL_EPOCH) {
-    cache.remove(sessionId)
+    cache.remove(sessionId, 'a request with the epoch 0 or -1 closed it')
     const requested = requestedPartitions(request, metadata, usesTopicIds)
     return sessionEpoch === FINAL_EPOCH
       ? new SessionlessFetch(requested.values())
@@ -213,7 +213,10 @@ export function fetchContext(
   }
   const session = cache.get(sessionId)
   if (session === undefined) {
-    const reason = { kind: 'unknown-fetch-session', sessionId } as const
+    const reason: RejectionReason =
+      sessionId === NO_SESSION_ID
+        ? fieldReason('sessionId', 'that of the first response, with an epoch above 0', sessionId)
+        : { kind: 'unknown-fetch-session', sessionId, end: cache.endOf(sessionId) }
     return new FailedFetch(ErrorCode.FETCH_SESSION_ID_NOT_FOUND, reason)
   }
   if (session.epoch !== sessionEpoch) {
@@ -249,7 +252,7 @@ function continueSession(
     return new FailedFetch(ErrorCode.FETCH_SESSION_ID_NOT_FOUND, reason)
   }
   if (session.size === 0) {
-    cache.remove(session.id)
+    cache.remove(session.id, 'a request removed its last partition')
     return new SessionlessFetch(requested.values())
   }
   session.epoch = nextEpoch(session.epoch)

@@ -206,7 +206,8 @@ export class FetchReader {
       this.services.logger,
       'Unexpected error while processing a fetch',
     )
-    if (this.limits.context) addRejection(this.limits.context, error, request)
+    const { topic, partition } = request
+    if (this.limits.context) addRejection(this.limits.context, error, { topic, partition })
     this.#data.fail(request, failedPartition(request.partition, error.code))
   }
 

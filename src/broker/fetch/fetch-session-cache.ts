@@ -1,5 +1,6 @@
 import type { Random } from '../../env/random.ts'
 import type { Clock, Clocks } from '../../env/time/clock.ts'
+import { evictOldest } from '../../util/evict-oldest.ts'
 import type { DynamicBrokerConfig } from '../config/dynamic-broker-config.ts'
 import { FetchSession, type SessionPartition } from './fetch-session.ts'
 
@@ -12,6 +13,8 @@ export const NO_SESSION_ID = 0
 const EVICTION_MS = 120_000
 /** Limit on the partitions of all sessions together. */
 const MAX_PARTITIONS = 1_000_000
+/** Maximum number of ended sessions whose cause is retained. */
+const MAX_ENDED = 100
 const SESSION_ID_BOUND = 0x7fffffff
 
 type SessionPriority = Pick<FetchSession, 'isFollower' | 'size'>
@@ -37,6 +40,7 @@ export interface FetchSessionCacheOptions {
 export class FetchSessionCache {
   /** Least recently used first. */
   readonly #sessions = new Map<number, FetchSession>()
+  readonly #ends = new Map<number, string>()
   readonly #options: FetchSessionCacheOptions
   readonly #maxPartitions: number
   #partitions = 0
@@ -59,9 +63,16 @@ export class FetchSessionCache {
     return this.#sessions.get(id)
   }
 
-  remove(id: number): void {
+  /** Returns why a session has ended, if that was recently. */
+  endOf(id: number): string | undefined {
+    return this.#ends.get(id)
+  }
+
+  /** @param cause completes "because" */
+  remove(id: number, cause: string): void {
     const session = this.#sessions.get(id)
     if (session === undefined) return
+    evictOldest(this.#ends.set(id, cause), MAX_ENDED)
     this.#take(session)
     session.close()
   }
@@ -121,7 +132,7 @@ export class FetchSessionCache {
     if (oldest === undefined) return false
     const victim = now - oldest.lastUsedMs > EVICTION_MS ? oldest : this.#lowestEvictable(priority)
     if (victim === undefined) return false
-    this.remove(victim.id)
+    this.remove(victim.id, 'the broker evicted it from its full session cache')
     return true
   }
 

@@ -106,7 +106,7 @@ function requireValid(batches: readonly AcknowledgedBatch[], mayRenew: boolean):
     }
     const unknown = types.find((type) => type < AcknowledgeType.GAP || type > lastType)
     if (unknown !== undefined) {
-      const expected = mayRenew ? '0 to 4' : '0 to 3, or 4 with isRenewAck'
+      const expected = mayRenew ? '0 to 4' : '0 to 3, or 4 with isRenewAck in version 2'
       throw invalidField(INVALID_REQUEST, 'an acknowledge type', expected, unknown)
     }
     previous = lastOffset

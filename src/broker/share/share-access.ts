@@ -57,9 +57,10 @@ export function requireReadable(
 export async function endShareSession(
   { shares, shareSessions, metadata }: ShareAccess,
   session: ShareSession,
+  cause = 'a request with the epoch -1 closed it',
 ): Promise<void> {
   const { groupId, memberId, partitions } = session
-  if (!shareSessions.remove(session)) return
+  if (!shareSessions.remove(session, cause)) return
   const released = partitions.map(({ topicId, partition }) => {
     const topic = metadata.topicsById.get(topicId)?.name
     return topic && shares.release(groupId, { topic, topicId, partition }, memberId)

@@ -1,6 +1,7 @@
 import type { Peer } from '../../network/handler.ts'
 import { ErrorCode } from '../../protocol/errors.ts'
 import { explained, RejectionError } from '../../protocol/rejection.ts'
+import { evictOldest } from '../../util/evict-oldest.ts'
 import { INITIAL_EPOCH, nextEpoch } from '../fetch/fetch-session.ts'
 
 /** A partition identified by topic id, because the topic's name may be unknown. */
@@ -13,6 +14,11 @@ interface SessionPartition extends SessionPartitionId {
   /** Whether the next response must include it, even without records. */
   mustRespond: boolean
 }
+
+/** Maximum number of ended sessions whose cause is retained. */
+const MAX_ENDED = 100
+
+const memberKey = (groupId: string, memberId: string): string => `${memberId}/${groupId}`
 
 const keyOf = ({ topicId, partition }: SessionPartitionId): string => `${partition}/${topicId}`
 
@@ -67,6 +73,7 @@ export class ShareSession {
 export class ShareSessions {
   readonly #groups = new Map<string, Map<string, ShareSession>>()
   readonly #byConnection = new WeakMap<object, Map<string, ShareSession>>()
+  readonly #ends = new Map<string, string>()
   #size = 0
   private readonly limit: () => number
 
@@ -103,7 +110,9 @@ export class ShareSessions {
     if (session !== undefined) return session
     throw new RejectionError(ErrorCode.SHARE_SESSION_NOT_FOUND, {
       kind: 'unknown-share-session',
+      groupId,
       memberId,
+      end: this.#ends.get(memberKey(groupId, memberId)),
     })
   }
 
@@ -133,7 +142,7 @@ export class ShareSessions {
     partitions: readonly SessionPartitionId[],
   ): ShareSession {
     const last = this.get(groupId, memberId)
-    if (last !== undefined) this.remove(last)
+    if (last !== undefined) this.remove(last, 'a request with the epoch 0 closed it')
     if (this.#size >= this.limit()) {
       const description = `the broker has reached group.share.max.share.sessions (${this.limit()})`
       throw explained(ErrorCode.SHARE_SESSION_LIMIT_REACHED, description)
@@ -145,12 +154,16 @@ export class ShareSessions {
     return session
   }
 
-  /** @returns whether the session existed */
-  remove(session: ShareSession): boolean {
+  /**
+   * @param cause completes "because"
+   * @returns whether the session existed
+   */
+  remove(session: ShareSession, cause: string): boolean {
     const { groupId, memberId } = session
     const members = this.#groups.get(groupId)
     if (members?.get(memberId) !== session) return false
     members.delete(memberId)
+    evictOldest(this.#ends.set(memberKey(groupId, memberId), cause), MAX_ENDED)
     if (members.size === 0) this.#groups.delete(groupId)
     this.#size--
     return true
@@ -169,6 +182,6 @@ export class ShareSessions {
       peer.closeListeners.add(() => last.forEach(onClose))
       sessions = last
     }
-    sessions.set(`${session.memberId}/${session.groupId}`, session)
+    sessions.set(memberKey(session.groupId, session.memberId), session)
   }
 }

@@ -1,6 +1,7 @@
 import type { Logger } from '../../env/logger.ts'
 import type { Clocks } from '../../env/time/clock.ts'
 import { ErrorCode } from '../../protocol/errors.ts'
+import { evictOldest } from '../../util/evict-oldest.ts'
 import {
   EMPTY_OUTCOME,
   type StateMachineContext,
@@ -272,8 +273,7 @@ export class MemberConnections {
     if (group instanceof ClassicGroup)
       group.member(memberId)?.failPending(ErrorCode.UNKNOWN_MEMBER_ID)
     context.timers.expire(session)
-    removed.add(memberId)
-    if (removed.size > MAX_REMOVED) removed.delete(removed.values().next().value!)
+    evictOldest(removed.add(memberId), MAX_REMOVED)
   }
 
   #warn(group: AnyGroup, state: GroupConnections, memberId: string, isRejected = false): void {

@@ -68,7 +68,7 @@ export const conversations: readonly Conversation[] = [
       ['Fetch', 'Reads records from each partition leader. Repeats continuously.'],
       [
         'ConsumerGroupHeartbeat',
-        'Sent every few seconds. A response can assign or revoke partitions.',
+        'Sent every few seconds. A response can assign or revoke partitions, and the next request acknowledges that in `topicPartitions`.',
       ],
       ['OffsetCommit', 'Commits the position of the consumer.'],
       ['ConsumerGroupHeartbeat', 'Leaves with member epoch -1.'],

@@ -163,7 +163,7 @@ t.test('an outdated client is identified in the log, with a remedy', async (t) =
   }
   assertMatch(t, reasons, [
     { reason: 'Produce v2 is not served; enable it with samsa.legacy.api.versions.enable=true' },
-    { reason: 'Produce v99 is not served' },
+    { reason: 'Produce v99 is not served; use a version from the ApiVersions response' },
   ])
 })
 

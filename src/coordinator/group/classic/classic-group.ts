@@ -4,6 +4,7 @@ import { bucketsOfGrownMap, inHashOrder, javaHashCode } from '../../../protocol/
 import { explained, invalidField } from '../../../protocol/rejection.ts'
 import { ConsumerProtocolSubscription } from '../../../protocol/schema/consumer-protocol.ts'
 import type { GroupMetadataValue } from '../../../protocol/schema/group-records.ts'
+import { Departures } from '../departures.ts'
 import { ClassicMember, type MemberProtocol } from './classic-member.ts'
 import type { JoinResponse } from './responses.ts'
 
@@ -22,6 +23,7 @@ const NO_TOPICS: ReadonlySet<string> = new Set()
  * fail with NOT_COORDINATOR, and the members rejoin at the new coordinator.
  */
 export class ClassicGroup {
+  readonly departures = new Departures()
   stored: GroupMetadataValue | undefined
   generationId = 0
   /** Undefined for a simple group, which only stores offsets. */
@@ -283,10 +285,7 @@ export class ClassicGroup {
     }
     const member = this.#members.get(memberId)
     if (member !== undefined) return member
-    throw explained(
-      ErrorCode.UNKNOWN_MEMBER_ID,
-      `group ${this.groupId} has no member "${memberId}"`,
-    )
+    throw this.departures.unknownMember(this.groupId, memberId)
   }
 
   /** @throws KafkaError ILLEGAL_GENERATION */

@@ -94,7 +94,7 @@ export class ClassicGroups {
     if (member === undefined || member.hasSatisfiedHeartbeat) return EMPTY_OUTCOME
     logger.info({ groupId, memberId }, 'group member session timed out')
     this.services.connections.sessionExpired(groupId, memberId, member.sessionTimeoutMs)
-    this.rebalance.removeMember(group, member)
+    this.rebalance.removeMember(group, member, 'its session timed out')
     const records =
       group.state === 'PreparingRebalance'
         ? this.rebalance.completeJoinIfAllJoined(group)

@@ -72,7 +72,8 @@ export class LeaveGroup {
       return ErrorCode.NONE
     }
     try {
-      this.rebalance.removeMember(group, group.requireMember(memberId, groupInstanceId))
+      const member = group.requireMember(memberId, groupInstanceId)
+      this.rebalance.removeMember(group, member, 'a LeaveGroup request named it')
       return ErrorCode.NONE
     } catch (error) {
       if (!(error instanceof KafkaError)) throw error

@@ -72,7 +72,8 @@ export class Rebalance {
     context.timers.cancel(joinTimer(groupId))
     for (const member of [...group.members()]) {
       // A static member stays in the group until its session expires.
-      if (!member.isAwaitingJoin && !member.isStatic) this.removeMember(group, member)
+      if (!member.isAwaitingJoin && !member.isStatic)
+        this.removeMember(group, member, 'it did not rejoin before the rebalance ended')
     }
     if (!group.electJoinedLeader() && group.size > 0) {
       logger.warn({ groupId }, 'no member rejoined; waiting for session timeouts')
@@ -88,8 +89,13 @@ export class Rebalance {
     return []
   }
 
-  /** Removes a member. The caller triggers any resulting rebalance. */
-  removeMember(group: ClassicGroup, member: ClassicMember): void {
+  /**
+   * Removes a member. The caller triggers any resulting rebalance.
+   *
+   * @param cause completes "because"
+   */
+  removeMember(group: ClassicGroup, member: ClassicMember, cause: string): void {
+    group.departures.add(member.memberId, cause)
     // If the client is still connected, this tells it to rejoin as a new member.
     member.failPending(ErrorCode.UNKNOWN_MEMBER_ID, '')
     this.sessions.cancel(group, member.memberId)
@@ -158,7 +164,8 @@ export class Rebalance {
       const absent = [...group.pendingSyncs]
       for (const memberId of absent) {
         const member = group.member(memberId)
-        if (member !== undefined) this.removeMember(group, member)
+        if (member !== undefined)
+          this.removeMember(group, member, 'it sent no SyncGroup within the rebalance timeout')
       }
       return this.prepare(group, `${absent.join(', ')} did not send SyncGroup in time`)
     })

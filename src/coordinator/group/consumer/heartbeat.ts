@@ -1,6 +1,7 @@
 import { randomUuid } from '../../../env/random.ts'
 import type { Input } from '../../../protocol/codec/index.ts'
 import { ErrorCode, KafkaError } from '../../../protocol/errors.ts'
+import { otherReason, RejectionError } from '../../../protocol/rejection.ts'
 import type {
   ConsumerGroupHeartbeatRequest,
   ConsumerGroupHeartbeatResponse,
@@ -288,7 +289,9 @@ function requireComplete(request: ConsumerGroupHeartbeatRequest): void {
     throw invalidRequest('RebalanceTimeoutMs must be provided in first request.')
   }
   if (request.topicPartitions?.length !== 0) {
-    throw invalidRequest('TopicPartitions must be empty when (re-)joining.')
+    const description = `topicPartitions must be an empty array with the epoch 0, but is ${request.topicPartitions === null ? 'null' : 'not empty'}`
+    const message = 'TopicPartitions must be empty when (re-)joining.'
+    throw new RejectionError(ErrorCode.INVALID_REQUEST, otherReason(description), message)
   }
   if (request.subscribedTopicNames === null && request.subscribedTopicRegex === null) {
     throw invalidRequest(

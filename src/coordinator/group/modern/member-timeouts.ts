@@ -26,7 +26,7 @@ export interface MemberTimer {
 export interface MemberTimeout extends MemberTimer {
   readonly clock: Clock
   readonly delayMs: number
-  /** The reason in the log message when the member is fenced. */
+  /** The reason for fencing the member, for the log and its later requests. */
   readonly reason: string
   /** Confirms that the timeout still applies. Defaults to true. */
   readonly isDue?: () => boolean
@@ -36,7 +36,7 @@ export interface MemberTimeout extends MemberTimer {
  * Timers that fence the members of one group type. Soft state, restarted when groups are loaded.
  */
 export class MemberTimers {
-  private readonly services: Pick<GroupServices, 'clocks' | 'connections' | 'context' | 'logger'>
+  private readonly services: GroupServices
   private readonly kind: string
   private readonly fence: (
     groupId: string,
@@ -48,7 +48,7 @@ export class MemberTimers {
    * @param fence returns the records that remove a member, or undefined if it no longer exists
    */
   constructor(
-    services: Pick<GroupServices, 'clocks' | 'connections' | 'context' | 'logger'>,
+    services: GroupServices,
     kind: string,
     fence: (groupId: string, memberId: string) => readonly CoordinatorRecord[] | undefined,
   ) {
@@ -96,6 +96,9 @@ export class MemberTimers {
     const { groupId, memberId, reason } = timeout
     const records = this.fence(groupId, memberId)
     if (records === undefined) return EMPTY_OUTCOME
+    const { consumer, share, streams } = this.services.groups
+    const group = consumer.get(groupId) ?? share.get(groupId) ?? streams.get(groupId)
+    group?.departures.add(memberId, reason)
     this.services.logger.info({ groupId, memberId }, `fenced a group member because ${reason}`)
     if (timeout.name === 'session')
       this.services.connections.sessionExpired(groupId, memberId, timeout.delayMs)
@@ -191,7 +194,7 @@ export class MemberTimeouts<Member extends RevokingMember> {
       // Revocation takes a real client real time.
       clock: this.services.clocks.pacing,
       delayMs: rebalanceTimeoutMs,
-      reason: `it failed to transition from epoch ${memberEpoch} within ${rebalanceTimeoutMs} ms`,
+      reason: `it did not acknowledge a revocation in epoch ${memberEpoch} within its rebalance timeout of ${rebalanceTimeoutMs} ms`,
       isDue: () => {
         const current = this.members.member(groupId, memberId)
         // The record that started the revocation may not have been written.

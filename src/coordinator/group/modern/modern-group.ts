@@ -5,6 +5,7 @@ import {
   inTimelineOrder,
   javaHashCode,
 } from '../../../protocol/java/hash.ts'
+import { Departures } from '../departures.ts'
 import type { ModernMember } from './modern-member.ts'
 
 const INITIAL_EPOCH = 1
@@ -41,6 +42,7 @@ export function requireCapacity(
  * metadata refresh deadline and epoch.
  */
 export abstract class ModernGroup<Member extends ModernMember = ModernMember, Target = unknown> {
+  readonly departures = new Departures()
   groupEpoch = INITIAL_EPOCH
   /** The hash of the subscribed topics at the last group epoch bump. */
   metadataHash = 0n
@@ -119,10 +121,8 @@ export abstract class ModernGroup<Member extends ModernMember = ModernMember, Ta
   requireMember(memberId: string): Member {
     const member = this.#members.get(memberId)
     if (member !== undefined) return member
-    throw new KafkaError(
-      ErrorCode.UNKNOWN_MEMBER_ID,
-      `Member ${memberId} is not a member of group ${this.groupId}.`,
-    )
+    const message = `Member ${memberId} is not a member of group ${this.groupId}.`
+    throw this.departures.unknownMember(this.groupId, memberId, message)
   }
 
   staticMember(instanceId: string | null): Member | undefined {
@@ -153,8 +153,10 @@ export abstract class ModernGroup<Member extends ModernMember = ModernMember, Ta
     if (before === undefined || this.size === this.#peakCapacity) this.#order = undefined
     this.#peakCapacity = Math.max(this.#peakCapacity, this.size + 1)
     this.#members.set(member.memberId, member)
-    if (before === undefined) this.count(member, 1)
-    else this.recount(before, member)
+    if (before === undefined) {
+      this.departures.delete(member.memberId)
+      this.count(member, 1)
+    } else this.recount(before, member)
     if (before !== undefined && before.instanceId !== member.instanceId) this.#release(before)
     if (member.instanceId !== null) this.#staticMembers.set(member.instanceId, member.memberId)
   }

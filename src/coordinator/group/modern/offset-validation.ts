@@ -66,7 +66,10 @@ export function validateOffsetCommit<Member extends ModernMember>(
     if (assignedAt === undefined)
       throw stale(hasEpochs, `${topic}-${partition} is not assigned to the member`)
     if (epoch < assignedAt) {
-      throw stale(hasEpochs, `${epoch} predates the assignment of ${topic}-${partition}`)
+      throw stale(
+        hasEpochs,
+        `${epoch} predates the assignment of ${topic}-${partition} in epoch ${assignedAt}`,
+      )
     }
   }
 }
@@ -93,6 +96,10 @@ export function validateOffsetFetch<Member extends ModernMember>(
       '-1 if memberId is null',
       memberEpoch,
     )
+  }
+  if (memberId === '') {
+    const expected = 'null or the id of a member'
+    throw invalidField(ErrorCode.UNKNOWN_MEMBER_ID, 'memberId', expected, memberId)
   }
   const member = group.requireMember(memberId)
   if (memberEpoch === member.memberEpoch) return

@@ -43,6 +43,7 @@ export interface LagInput {
 export interface LagCause {
   /**
    * - `recent`: the unread records are too new to show a cause.
+   * - `deleted-offset`: the group's position precedes the log start.
    * - `hot-key`, `hot-partition`: a partition with most of the lag also receives more records.
    * - `member`, `partition`: it does not, or that is unknown.
    * - `spread`: no partition stands out.
@@ -51,6 +52,7 @@ export interface LagCause {
     | 'recent'
     | 'open-transaction'
     | 'no-members'
+    | 'deleted-offset'
     | 'rebalancing'
     | 'unassigned'
     | 'hot-key'
@@ -150,6 +152,8 @@ async function causeOf(
   const holdMost = (some: readonly LagRow[]): boolean => lagOf(some) > lagOf(rows) / 2
   // Consumers that assign partitions themselves commit without being members.
   if (members.length === 0 && !hasCommits(rows)) return cause('no-members', lagging)
+  const deleted = lagging.filter((row) => row.position < row.logStartOffset && !hasCommits([row]))
+  if (holdMost(deleted)) return cause('deleted-offset', deleted)
   const blocked = await blockedPartitions(brokers, lagging)
   if (holdMost(blocked)) return cause('open-transaction', blocked)
   const ownerless = lagging.filter(({ owner }) => owner === null)

@@ -76,6 +76,8 @@ function causeText(cause: LagCause): string {
       return 'The cause is unknown, because the group was rebalancing.'
     case 'open-transaction':
       return `${holds}, which an open transaction holds back from \`read_committed\` consumers.`
+    case 'deleted-offset':
+      return `${holds}, and a committed offset that precedes the start of the log.`
     case 'unassigned':
       return `${holds}, and no owner.`
     case 'hot-key':
@@ -133,6 +135,8 @@ function generalRemedy(cause: LagCause): string | null {
       return `If the group keeps rebalancing or a consumer keeps restarting, ${FIND_ERROR}`
     case 'open-transaction':
       return 'Commit or abort the transaction in its producer.'
+    case 'deleted-offset':
+      return "If the offset does not move, set `auto.offset.reset` in the consumer, or stop it and reset the group's offsets."
     case 'unassigned':
       return 'Subscribe a member to the topic. If the group no longer reads it, ignore this lag.'
     case 'hot-key':

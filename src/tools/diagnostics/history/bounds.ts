@@ -4,8 +4,3 @@ const MAX_TEXT_LENGTH = 300
 /** Truncates a client's text. It is copied, because a substring would retain the whole string. */
 export const bounded = (text: string): string =>
   text.length > MAX_TEXT_LENGTH ? [...text.slice(0, MAX_TEXT_LENGTH)].join('') : text
-
-/** Removes the oldest entry of a collection that exceeds its maximum size. */
-export function evictOldest<K>(all: Set<K> | Map<K, unknown>, maxSize: number): void {
-  if (all.size > maxSize) all.delete(all.keys().next().value!)
-}

@@ -31,10 +31,11 @@ import type {
   ResourceType,
   Subject,
 } from '../../../security/authorizer.ts'
+import { evictOldest } from '../../../util/evict-oldest.ts'
 import { PROBE_PREFIX } from '../../admin/inspect/coordinators.ts'
 import { isBrokerApi, isBrokerClientId } from '../../capture/inter-broker.ts'
 import { AccessHistory } from './access-history.ts'
-import { bounded, evictOldest } from './bounds.ts'
+import { bounded } from './bounds.ts'
 import { ConnectionHistory } from './connection-history.ts'
 import { DiscardedWrites } from './discarded-writes.ts'
 import { type FailureEvent, failuresIn, RecentFailures } from './failures.ts'

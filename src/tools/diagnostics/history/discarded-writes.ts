@@ -1,7 +1,7 @@
 import type { DuplicateBatch } from '../../../network/handler.ts'
 import { recordsCount } from '../../../protocol/records/batch.ts'
 import type { TopicPartition } from '../../../protocol/topic-partition.ts'
-import { evictOldest } from './bounds.ts'
+import { evictOldest } from '../../../util/evict-oldest.ts'
 import type { ConnectionHistory } from './connection-history.ts'
 
 /** Maximum number of discarded batches that a broker retains. The oldest are evicted. */

@@ -19,8 +19,9 @@ import {
 } from '../../../protocol/response-errors.ts'
 import type { ProduceRequest } from '../../../protocol/schema/produce.ts'
 import { DENIAL_ERRORS, type Permission, ResourceType } from '../../../security/authorizer.ts'
+import { evictOldest } from '../../../util/evict-oldest.ts'
 import { isExpectedError, SESSION_ERRORS } from '../../capture/routine.ts'
-import { bounded, evictOldest } from './bounds.ts'
+import { bounded } from './bounds.ts'
 import type { ConnectionHistory } from './connection-history.ts'
 import type { TopicLookup } from './fetch-tracker.ts'
 

@@ -1,6 +1,7 @@
 import { ZERO_UUID } from '../../../protocol/codec/index.ts'
 import type { FetchRequest, FetchResponse } from '../../../protocol/schema/fetch.ts'
-import { bounded, evictOldest } from './bounds.ts'
+import { evictOldest } from '../../../util/evict-oldest.ts'
+import { bounded } from './bounds.ts'
 import { FetchPosition, type RequestOrder } from './fetch-position.ts'
 import { ReadHistory } from './read-history.ts'
 

@@ -11,9 +11,9 @@ import { RequestHeader, requestHeaderVersion } from '../../../protocol/codec/hea
 import { decode } from '../../../protocol/codec/index.ts'
 import { hasVersion } from '../../../protocol/codec/message.ts'
 import type { ApiVersionsRequest } from '../../../protocol/schema/api-versions.ts'
+import { evictOldest } from '../../../util/evict-oldest.ts'
 import { contentOf } from '../../capture/content.ts'
 import { readRequest, readResponse } from '../../capture/explain/story/reading.ts'
-import { evictOldest } from './bounds.ts'
 import { ClientHistory } from './client-history.ts'
 import { MemberHistories } from './member-history.ts'
 

@@ -1,5 +1,6 @@
 import type { Permission } from '../../../security/authorizer.ts'
-import { bounded, evictOldest } from './bounds.ts'
+import { evictOldest } from '../../../util/evict-oldest.ts'
+import { bounded } from './bounds.ts'
 
 export const MAX_REGISTRY_FAILURES = 100
 

@@ -3,7 +3,8 @@ import { MAGIC_V2, magic, nextBatch, recordsCount } from '../../../protocol/reco
 import { crc32c } from '../../../protocol/records/crc32c.ts'
 import { contentBytes, type LogRecord, recordsOf } from '../../../protocol/records/record.ts'
 import type { TopicPartition } from '../../../protocol/topic-partition.ts'
-import { bounded, evictOldest } from './bounds.ts'
+import { evictOldest } from '../../../util/evict-oldest.ts'
+import { bounded } from './bounds.ts'
 import type { ConnectionHistory } from './connection-history.ts'
 
 /** Maximum number of rejected batches that a broker retains. The oldest are evicted. */

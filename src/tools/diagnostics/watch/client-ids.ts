@@ -1,4 +1,4 @@
-import { evictOldest } from '../history/bounds.ts'
+import { evictOldest } from '../../../util/evict-oldest.ts'
 
 const MAX_CLIENT_IDS = 10_000
 /** Maximum number of groups that are remembered for one client id. */

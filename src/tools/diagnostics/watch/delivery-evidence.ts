@@ -1,5 +1,5 @@
 import type { TopicImage } from '../../../metadata/topic.ts'
-import { evictOldest } from '../history/bounds.ts'
+import { evictOldest } from '../../../util/evict-oldest.ts'
 import type { FetchWatch } from './fetch-watch.ts'
 import { KeptPositions } from './kept-positions.ts'
 import {

@@ -19,6 +19,7 @@ import type { LeaveGroupRequest } from '../../../protocol/schema/leave-group.ts'
 import type { OffsetFetchRequest } from '../../../protocol/schema/offset-fetch.ts'
 import type { StreamsGroupHeartbeatRequest } from '../../../protocol/schema/streams-group-heartbeat.ts'
 import type { SyncGroupRequest, SyncGroupResponse } from '../../../protocol/schema/sync-group.ts'
+import { evictOldest } from '../../../util/evict-oldest.ts'
 import {
   attribute,
   type Candidate,
@@ -27,7 +28,6 @@ import {
   openingOf,
   type Senders,
 } from '../attribution.ts'
-import { evictOldest } from '../history/bounds.ts'
 import type { FetchPosition } from '../history/fetch-position.ts'
 import type { FetchTracker } from '../history/fetch-tracker.ts'
 import { ClientIds } from './client-ids.ts'

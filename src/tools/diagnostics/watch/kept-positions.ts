@@ -1,4 +1,4 @@
-import { evictOldest } from '../history/bounds.ts'
+import { evictOldest } from '../../../util/evict-oldest.ts'
 import type { TopicIdentity } from '../history/fetch-tracker.ts'
 import type { FetchWatch, GroupClient } from './fetch-watch.ts'
 import type { WatchedConnection, WatchedPartition } from './watched-connection.ts'

@@ -1,4 +1,4 @@
-import { evictOldest } from '../history/bounds.ts'
+import { evictOldest } from '../../../util/evict-oldest.ts'
 import type { FetchPosition, FetchRun } from '../history/fetch-position.ts'
 import { partitionKey, type WatchedPartition } from './watched-connection.ts'
 

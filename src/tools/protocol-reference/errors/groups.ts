@@ -70,7 +70,7 @@ export const groups = {
     reaction: 'The client reports the error. Stop the consumers first.',
   },
   GROUP_ID_NOT_FOUND: {
-    meaning: 'The group does not exist.',
+    meaning: 'The group does not exist, or has another type.',
     cause: 'The group id is misspelled, or the group was deleted or has expired.',
     reaction: 'The client reports the error, or creates a new group.',
   },

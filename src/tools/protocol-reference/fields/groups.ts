@@ -46,7 +46,7 @@ export const groups: FieldTexts = {
 /** Fields of share groups. */
 export const share: FieldTexts = {
   shareSessionEpoch:
-    'The sequence number of the request in its share session. 0 opens a session, and -1 closes it.',
+    'The sequence number of the request in its share session. In a ShareFetch, 0 opens a session. -1 closes it.',
   acknowledgementBatches: 'Acknowledgements of previously acquired records, by offset range.',
   acknowledgeTypes:
     'The acknowledgement types. 0: gap (no record), 1: accept, 2: release for redelivery, 3: reject without redelivery, 4: renew the acquisition lock. Either one value for the whole range, or one for each offset.',

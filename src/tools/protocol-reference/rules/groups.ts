@@ -114,7 +114,7 @@ export const groups: RuleChapter = {
       title: 'Acknowledgements of share groups',
       apis: ['ShareFetch', 'ShareAcknowledge'],
       text: [
-        'Acknowledged ranges include `lastOffset`, must be in ascending order, and have either one type or one for each offset. Otherwise the error is INVALID_REQUEST. A record that the member does not hold gets INVALID_RECORD_STATE, and so does a range that starts at the last offset of the previous one.',
+        'Acknowledged ranges include `lastOffset`, must be in ascending order, and have either one type or one for each offset. Otherwise the error is INVALID_REQUEST. A record that the member does not hold gets INVALID_RECORD_STATE, and so does a range that starts at the last offset of the previous one. Offsets before the start offset of the share partition are ignored.',
         '`acquiredRecords` also includes transaction markers. Acknowledge each acquired offset that has no record with the type 0. Otherwise it is acquired again after its lock expires, and the group keeps a lag. The type 0 for a real record discards it without an error.',
         'A ShareFetch with `isRenewAck` must have 0 in `maxWaitMs`, `minBytes`, `maxBytes` and `maxRecords`. Otherwise the error is INVALID_REQUEST.',
         'List each partition once, with all its ranges. Apache Kafka applies only the last entry of a partition, and returns no error.',

@@ -3,6 +3,7 @@
 import { type Test, t } from '#tap'
 import type { BrokerOptions, RunningBroker } from '../../../../src/index.ts'
 import { ZERO_UUID } from '../../../../src/protocol/codec/field.ts'
+import { ErrorCode } from '../../../../src/protocol/errors.ts'
 import { describeExchange } from '../../../../src/tools/capture/explain/story/story.ts'
 import type { Instruments } from '../../../../src/tools/embedded/nodes/instruments.ts'
 import { assertMatch, containing } from '../../../support/assert-match.ts'
@@ -172,6 +173,172 @@ for (const [name, reason, make] of MISTAKES) {
     const { problems } = await diagnoseLater(broker, 2 * LATER_MS)
     assertMatch(t, problems, [{ findings: [{ text: expected }] }])
     t.notMatch(problems[0]!.cause, /bug in the broker/)
+  })
+}
+
+const heartbeat = ({ client }: Stage, fields: object): Promise<Body> =>
+  client.request('ConsumerGroupHeartbeat', 1, {
+    groupId: 'billing',
+    memberId: 'bo',
+    memberEpoch: 0,
+    rebalanceTimeoutMs: 50,
+    subscribedTopicNames: ['jobs'],
+    topicPartitions: [],
+    ...fields,
+  })
+
+const commit = ({ client }: Stage, fields: object): Promise<Body> =>
+  client.request('OffsetCommit', 9, {
+    groupId: 'billing',
+    topics: [{ name: 'jobs', partitions: [{ partitionIndex: 0, committedOffset: 1n }] }],
+    ...fields,
+  })
+
+/** Correct clients also get these errors once, so they need not be problems. */
+const SINGLE_ERRORS: typeof MISTAKES = [
+  [
+    'a fetch session without its id',
+    'sessionId must be that of the first response, with an epoch above 0, but is 0',
+    ({ fetch }) => fetch({ sessionId: 0, sessionEpoch: 1 }),
+  ],
+  [
+    'a closed fetch session',
+    'has ended, because a request with the epoch 0 or -1 closed it',
+    async ({ fetch }) => {
+      const { sessionId } = await fetch({ sessionEpoch: 0 })
+      await fetch({ sessionId, sessionEpoch: -1 })
+      await fetch({ sessionId, sessionEpoch: 1 })
+    },
+  ],
+  [
+    'an empty fetch session',
+    'has ended, because a request removed its last partition',
+    async ({ fetch }) => {
+      const { sessionId, responses } = await fetch({ sessionEpoch: 0 })
+      const forgottenTopicsData = [{ topicId: responses[0].topicId, partitions: [0] }]
+      await fetch({ sessionId, sessionEpoch: 1, topics: [], forgottenTopicsData })
+      await fetch({ sessionId, sessionEpoch: 2 })
+    },
+  ],
+  [
+    'a wrong leader epoch in a fetch session',
+    'expected leader epoch 0, but received 1',
+    async ({ fetch }) => {
+      const { sessionId } = await fetch({ sessionEpoch: 0 })
+      await fetch({ sessionId, sessionEpoch: 1 }, { currentLeaderEpoch: 1 })
+    },
+  ],
+  [
+    'a closed share session',
+    'the share session of member anna in group workers has ended, because a request with the epoch -1',
+    async ({ acquire, shareFetch }) => {
+      await acquire()
+      await shareFetch({ shareSessionEpoch: -1 })
+      await shareFetch({})
+    },
+  ],
+  [
+    'a share session of a closed connection',
+    'has ended, because the connection that opened it was closed',
+    async ({ fixture, shareFetch }) => {
+      const other = fixture.client('other')
+      await new ShareMember(other, 'workers', 'anna', ['jobs']).fetch({ maxWaitMs: 0 })
+      other.close()
+      const isEnded = ({ errorCode }: Body) => errorCode === ErrorCode.SHARE_SESSION_NOT_FOUND
+      await until(async () => isEnded(await shareFetch({ shareSessionEpoch: 9 })))
+    },
+  ],
+  [
+    'a share session of another group',
+    'no share session of member anna in group jobs',
+    async ({ acquire, shareFetch }) => {
+      await acquire()
+      await shareFetch({ groupId: 'jobs' })
+    },
+  ],
+  [
+    'a first heartbeat without partitions',
+    'topicPartitions must be an empty array with the epoch 0, but is null',
+    (stage) => heartbeat(stage, { topicPartitions: null }),
+  ],
+  [
+    'a commit without a member id',
+    'memberId must be the id of a member of group billing, but is ""',
+    async (stage) => {
+      await heartbeat(stage, {})
+      await commit(stage, { memberId: '', generationIdOrMemberEpoch: -1 })
+    },
+  ],
+  [
+    'an OffsetFetch with an empty member id',
+    'memberId must be null or the id of a member, but is ""',
+    async (stage) => {
+      await heartbeat(stage, {})
+      const groups = [{ groupId: 'billing', memberId: '', memberEpoch: -1, topics: null }]
+      await stage.client.request('OffsetFetch', 9, { groups })
+    },
+  ],
+  [
+    'a revocation that is not acknowledged',
+    'group billing has removed member "bo", because it did not acknowledge a revocation',
+    async (stage) => {
+      const { memberEpoch, assignment } = await heartbeat(stage, {})
+      const { topicPartitions } = assignment
+      const change = { memberEpoch, topicPartitions, subscribedTopicNames: ['other'] }
+      await until(async () => (await heartbeat(stage, change)).errorCode !== 0)
+    },
+  ],
+  [
+    'a classic member that has left',
+    'because a LeaveGroup request named it',
+    async ({ client }) => {
+      const protocols = [{ name: 'range', metadata: Buffer.alloc(0) }]
+      const group = { groupId: 'classic', sessionTimeoutMs: 10_000, protocolType: 'any', protocols }
+      const { memberId } = await client.request('JoinGroup', 0, { ...group, memberId: '' })
+      await client.request('LeaveGroup', 0, { groupId: 'classic', memberId })
+      await client.request('OffsetCommit', 8, {
+        groupId: 'classic',
+        memberId,
+        generationIdOrMemberEpoch: 1,
+        topics: [{ name: 'jobs', partitions: [{ partitionIndex: 0, committedOffset: 1n }] }],
+      })
+    },
+  ],
+]
+
+for (const [name, reason, make] of SINGLE_ERRORS) {
+  t.test(`${name} has its reason in the journal, the report and the diagnosis`, async (t) => {
+    const stage = await setUp(t)
+    const { broker } = stage
+    await make(stage)
+    const expected = containing(reason)
+    assertMatch(t, broker.journal.entries().at(-1)!.reasons, [{ message: expected }])
+    const report = await broker.report()
+    t.match(report, expected)
+    t.notMatch(report, /for group :/)
+    const { recentFailures } = await diagnoseLater(broker)
+    t.match(recentFailures.map(({ detail }) => detail).join('\n'), expected)
+  })
+}
+
+const OTHER_GROUP_TYPE: Record<string, (stage: Stage) => Promise<unknown>> = {
+  heartbeat: (stage) => heartbeat(stage, { groupId: 'workers' }),
+  commit: (stage) =>
+    commit(stage, { groupId: 'workers', memberId: 'anna', generationIdOrMemberEpoch: 1 }),
+}
+
+for (const [name, send] of Object.entries(OTHER_GROUP_TYPE)) {
+  t.test(`a consumer's ${name} for a share group is not blamed on a missing group`, async (t) => {
+    const stage = await setUp(t)
+    await send(stage)
+    const { problems, recentFailures } = await diagnoseLater(stage.broker, LATER_MS)
+    assertMatch(t, recentFailures, [{ isResolved: false }])
+    assertMatch(t, problems, [
+      {
+        cause: /the reason that the evidence names/,
+        findings: [{ text: /workers is (not a consumer|a share) group/ }],
+      },
+    ])
   })
 }
 

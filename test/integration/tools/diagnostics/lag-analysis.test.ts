@@ -14,6 +14,7 @@ import { assertMatch } from '../../../support/assert-match.ts'
 import { startKafka } from '../../../support/client/kafka-fixture.ts'
 import { commandLine } from '../../../support/command-line.ts'
 import { diagnoseLater } from '../../../support/problems.ts'
+import { until } from '../../../support/until.ts'
 
 const START_MS = Date.now() - 3_600_000
 const recordsOf = (partition: number, count: number, keyOf: (i: number) => string | null) =>
@@ -368,6 +369,26 @@ t.test('an offset outside the log is reported', async (t) => {
       { findings: [{ text: /offset 10 of jobs-0: 80 unread offsets deleted/ }] },
     ],
   )
+})
+
+t.test('a slow handler is not blamed for an offset that precedes the log', async (t) => {
+  const rows = rowsOf('even', [70, 0, 0, 0])
+  const deleted = rows.with(0, { ...rows[0]!, position: 5, logStartOffset: 30 })
+  const { cause, answers } = await analyze(deleted)
+  t.equal(cause.kind, 'deleted-offset')
+  t.match(answers.remedy, /auto.offset.reset/)
+  t.not((await analyze(rows.with(0, { ...rows[0]!, logStartOffset: 30 }))).cause.kind, cause.kind)
+})
+
+t.test('after --watch, the offsets are those at its end', async (t) => {
+  const seed = { topics: { jobs: { records: recordsOf(0, 10, String) } } }
+  const { broker, kafka } = await startKafka(t, { seed })
+  await kafka.commitOffsets('billing', { jobs: 0 })
+  const line = `groups describe billing --watch 1m -b ${broker.bootstrapServers}`
+  const described = commandLine(t).run(line.split(' '))
+  await until(() => broker.journal.entries({ api: 'OffsetFetch' }).length > 2, 'the first samples')
+  await kafka.commitOffsets('billing', { jobs: 10 })
+  assertMatch(t, await described, { lag: 0, offsets: [{ offset: 10 }] })
 })
 
 t.test('a group with members is watched only on request', async (t) => {

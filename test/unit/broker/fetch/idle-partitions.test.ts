@@ -164,7 +164,7 @@ t.test('forgotten partitions and removed sessions are no longer watched', async 
   t.equal(session.idle.size, PARTITIONS - 1)
   await plane.append('pets', batchOf('cat'), 1)
   t.strictSame(summary(await next()), [])
-  plane.fetchSessions.remove(session.id)
+  plane.fetchSessions.remove(session.id, 'the test removed it')
   t.equal(session.idle.size, 0)
 })
 

@@ -120,6 +120,7 @@ function applyExchange(exchange: Exchange, before: Partitions): Partitions {
   const { request, response } = read(exchange)
   const { topics, forgottenTopicsData: forgotten } = request
   if (topics.length + forgotten.length + (response?.responses.length ?? 0) === 0) return before
+  if (response?.errorCode) return before
   const after = new Map(before)
   for (const { topic, topicId, partitions } of forgotten) {
     for (const partition of partitions) after.delete(keyOf(topic, topicId, partition))

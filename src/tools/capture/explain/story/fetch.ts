@@ -31,7 +31,8 @@ interface Outcome {
 
 export const fetchSummarizer = summarizer(FetchRequest, FetchResponse, (decoded): Summary => {
   const { request, response, exchange, background } = decoded
-  const partitions = background.sessionPartitions?.(exchange) ?? partitionsIn(request)
+  const ofSession = response?.errorCode ? undefined : background.sessionPartitions?.(exchange)
+  const partitions = ofSession ?? partitionsIn(request)
   const action = describeAction(decoded, withRecordsFirst(partitions, response))
   if (response === undefined) return { action, ...waiting(decoded) }
   if (response.errorCode !== ErrorCode.NONE) {
@@ -80,7 +81,7 @@ const nameOf = (
 ): string => partitionName({ topic: topicOf(background, topic, topicId), partition })
 
 function describeAction(decoded: DecodedFetch, partitions: readonly KnownPartition[]): string {
-  const { request, exchange, background } = decoded
+  const { request, response, exchange, background } = decoded
   const isReplica = request.replicaId >= 0 || request.replicaState.replicaId >= 0
   const verb = isReplica ? 'replicates' : 'fetches'
   if (partitions.length > 0) {
@@ -90,7 +91,8 @@ function describeAction(decoded: DecodedFetch, partitions: readonly KnownPartiti
     return `${verb} ${listed(partitionNames)}`
   }
   const isSessionUnknown =
-    request.sessionEpoch > 0 && background.sessionPartitions?.(exchange) === undefined
+    request.sessionEpoch > 0 &&
+    (response?.errorCode || background.sessionPartitions?.(exchange) === undefined)
   return isSessionUnknown
     ? `${verb} incrementally in fetch session ${request.sessionId}`
     : `${verb} no partitions`

@@ -230,17 +230,18 @@ async function describeGroup(
   if (!showsLag(call) && watch === undefined) return { json: group, lines }
   const report = await tryOffsets(call, group)
   if (report === undefined) return { json: { ...group, lag: null }, lines }
-  const { lag, offsets, uncommitted } = report
   const [head, ...members] = lines
   const { explainLag } = await import('./lag-answers.ts')
   const explained = await explainLag(call, group, report, watchMs)
+  const latest = (watchMs ? await tryOffsets(call, group) : undefined) ?? report
+  const { lag, offsets, uncommitted } = latest
   return {
     json: { ...group, lag, offsets, uncommitted, ...explained.json },
     lines: [
       `${head}, lag ${lag ?? 'unknown'}`,
       ...members,
       '',
-      ...offsetsOutput(report).lines,
+      ...offsetsOutput(latest).lines,
       ...explained.lines,
     ],
   }

@@ -49,7 +49,7 @@ function watchAdvice({ oldest, trend, cause }: LagAnalysis): string {
   const isMeasured = trend.kind !== 'unknown' && trend.kind !== 'no-commits'
   if (isMeasured || cause.kind === 'no-members' || cause.kind === 'open-transaction') return ''
   const ageMs = Math.min(oldest?.ageMs ?? 0, MAX_ADVISED_MS / 2)
-  if (trend.watchedMs === 0) return ' To measure it, add --watch 15s.'
+  if (trend.watchedMs === 0) return ' To measure the trend, add --watch 15s.'
   const minutes = Math.ceil(Math.max(1, 2 * ageMs, 2 * trend.watchedMs) / 60_000)
-  return ` To measure it, add --watch ${minutes}m.`
+  return ` To measure the trend, add --watch ${minutes}m.`
 }

@@ -1,5 +1,6 @@
 // Describes a consumer's fetches from one topic: where it started, and why it receives no more.
 
+import { ZERO_UUID } from '../../../../protocol/codec/index.ts'
 import { partitionName, type TopicPartition } from '../../../../protocol/topic-partition.ts'
 import { counted, formatDuration, listed, plural } from '../../../../util/format.ts'
 import type { OffsetRange } from '../../../cluster-client/consumer/fetched-records.ts'
@@ -69,6 +70,7 @@ function missingClause(reads: Reads, { evidence }: ActivityContext): Clause {
   const missing = reads.filter(({ now }) => now === undefined)
   if (missing.length === 0) return undefined
   const topic = evidence.metadata.topics.find(({ name }) => name === missing[0]!.topic)
+  if (missing[0]!.topic === ZERO_UUID) return 'it sent no topic id'
   if (topic === undefined) return 'the topic does not exist now'
   const former = missing.filter(({ first }) => evidence.history.isFormerId(first.read.topic))
   if (former.some(({ first }) => !evidence.history.isDeletedId(first.read.topic)))

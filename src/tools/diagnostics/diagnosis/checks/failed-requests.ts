@@ -33,6 +33,7 @@ import type { RuleName } from '../rules/rules.ts'
 import { isAdminApi, isTransient, ruleOf } from './error-rules.ts'
 import {
   groupExists,
+  hasOtherGroupType,
   hasReplacement,
   isRecognizable,
   namedTwins,
@@ -56,12 +57,6 @@ export const PERSISTENT_MS = 5000
 export const REACTION_MS = 2000
 /** Fewer attempts can come from a client that only checks for a topic, or that exits. */
 const MIN_ATTEMPTS = 3
-/** The general meaning of these errors would mislead, because Kafka uses them for many invalid requests. */
-const GENERIC_ERRORS: readonly string[] = [
-  'INVALID_REQUEST',
-  'UNKNOWN_SERVER_ERROR',
-  'UNSUPPORTED_VERSION',
-]
 const RECORDED_CAUSE = 'The broker rejected the request for the reason that the evidence names.'
 const REPLACED = 'A later client from that address works, which can be the same application.'
 const UNRECOGNIZED = `A later client from that address works, but it can be another application. The problem ends ${PROBLEM_MS / 60_000} minutes after the last failure.`
@@ -144,21 +139,16 @@ export function* failedRequests(evidence: Evidence): Iterable<SubjectFinding> {
 
 function ruleIn(failure: Failure, evidence: Evidence): RuleName | undefined {
   const rule = ruleOf(failure)
-  const { mistake, connection, topic = '' } = failure
+  const { mistake, connection } = failure
   if (mistake !== undefined) return 'invalid-request'
   // `pendingOffsets` reports the transaction.
   if (failure.rejection?.reason?.kind === 'pending-offset') return undefined
   // `controllerClients` reports a client that requests the APIs of a broker there.
   if (rule === 'unsupported-version' && connection.controllerPort !== undefined) return undefined
   // The same error code reports a group of another type.
-  if (rule === 'lost-group' && groupExists(failure, evidence)) return 'failed-request'
-  if (rule === 'recreated-topic') {
-    if (topic === ZERO_UUID) return 'failed-request'
-    if (evidence.history.isFormerId(topic))
-      return topicExists(failure, evidence) ? rule : 'missing-topic'
-    const hasNames = requestedTopics(connectionsOf(failure, evidence)).length > 0
-    return hasNames && !topicExists(failure, evidence) ? rule : 'failed-request'
-  }
+  if (rule === 'lost-group' && (hasOtherGroupType(failure) || groupExists(failure, evidence)))
+    return 'failed-request'
+  if (rule === 'recreated-topic') return ruleForUnknownId(failure, evidence)
   const isNewerEpoch = failure.error === 'UNKNOWN_LEADER_EPOCH' && topicExists(failure, evidence)
   if (isNewerEpoch && evidence.history.wasDeleted(topicOf(failure, evidence)!))
     return 'recreated-topic'
@@ -167,6 +157,15 @@ function ruleIn(failure: Failure, evidence: Evidence): RuleName | undefined {
     return 'failed-request'
   // The same error code reports an unknown partition.
   return rule === 'missing-topic' && topicExists(failure, evidence) ? 'failed-request' : rule
+}
+
+function ruleForUnknownId(failure: Failure, evidence: Evidence): RuleName {
+  const { topic = '' } = failure
+  if (topic === ZERO_UUID) return 'failed-request'
+  const exists = topicExists(failure, evidence)
+  if (evidence.history.isFormerId(topic)) return exists ? 'recreated-topic' : 'missing-topic'
+  const hasNames = requestedTopics(connectionsOf(failure, evidence)).length > 0
+  return hasNames && !exists ? 'recreated-topic' : 'failed-request'
 }
 
 /** Whether a failure is more than a step from which the client is about to recover. */
@@ -363,8 +362,8 @@ function adviceFor(
   if (rule === 'producer-fenced' && history.connections.some(hasEndedEarlier)) return ENDED_EPOCH
   const advice = rejection?.reason && adviceForReason(rejection.reason)
   if (rule !== 'failed-request') return advice
-  const isGeneric = rejection?.reason !== undefined && GENERIC_ERRORS.includes(error)
-  const meaning = isGeneric ? RECORDED_CAUSE : errorReferences[error]?.meaning
+  // Kafka uses many error codes for several causes, so their general meaning can contradict the reason.
+  const meaning = rejection?.reason ? RECORDED_CAUSE : errorReferences[error]?.meaning
   const cause = isMemoryFull(failure.detail) ? failure.detail : meaning
   return { title: `Request failed with ${error}`, ...(cause && { cause }), ...advice }
 }

@@ -41,6 +41,10 @@ export const topicExists = (failure: Failure, evidence: Evidence): boolean =>
 export const groupExists = ({ groupId }: Failure, { groups }: Evidence): boolean =>
   groups.some((each) => each.groupId === groupId && each.state !== 'Dead')
 
+/** Whether the broker has recorded that the group of a GROUP_ID_NOT_FOUND exists. */
+export const hasOtherGroupType = ({ rejection }: Failure): boolean =>
+  rejection?.reason?.kind === 'other'
+
 /** A connection has no client id if its first request is refused. The client's other connections can have one. */
 export function namedTwins(
   { connection, error, detail, lastMs }: Failure,
@@ -81,7 +85,8 @@ function hasStartedOver(failure: Failure, evidence: Evidence): boolean {
     return producers.some(({ succeededMs }) => (succeededMs[ApiKey.InitProducerId] ?? 0) > lastMs)
   }
   if (api !== 'OffsetCommit') return false
-  if (error === 'GROUP_ID_NOT_FOUND') return groupExists(failure, evidence)
+  if (error === 'GROUP_ID_NOT_FOUND')
+    return !hasOtherGroupType(failure) && groupExists(failure, evidence)
   // A consumer that outlasts the broker's data commits before it joins again.
   const own =
     members.get(groupId)?.filter(({ connection }) => connection === failure.connection) ?? []

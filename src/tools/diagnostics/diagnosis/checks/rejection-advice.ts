@@ -115,8 +115,7 @@ const ADVICE: { readonly [Kind in RejectionReason['kind']]?: Advice } = {
   },
   'unknown-share-session': {
     title: 'Share session does not exist',
-    cause:
-      'The member has not opened a session on this broker, or has closed it or its connection.',
+    cause: 'The client keeps using a session that this broker does not have.',
     remedy: 'After this error, send a ShareFetch with the epoch 0 and without acknowledgements.',
   },
   'not-acquired': {

@@ -7,7 +7,7 @@ import { counted, formatDuration, listed } from '../../../../util/format.ts'
 import { OPEN_STATES, transactionListing } from '../../../admin/inspect/transactions.ts'
 import type { CaptureWindow } from '../../../capture/exchange.ts'
 import { isBrokerClientId } from '../../../capture/inter-broker.ts'
-import { isExpectedError } from '../../../capture/routine.ts'
+import { isExpectedError, SESSION_ERRORS } from '../../../capture/routine.ts'
 import type { ClientHistory } from '../../history/client-history.ts'
 import type { ShareDeliveries } from '../../inspect/share-deliveries.ts'
 import { transientCause } from '../../journal.ts'
@@ -184,9 +184,8 @@ function errorResponses({ requests }: ReportSource): readonly string[] {
     const { api, clientId, errors, outcome, faults } = entry
     const isInjected = faults.length > 0
     if (!isInjected && transientCause(entry) !== undefined) continue
-    const isWrongEpoch = entry.reasons?.some(({ kind }) => kind === 'session-epoch')
     const unusual = errors.filter(
-      (each) => isInjected || isWrongEpoch || !isExpectedError(api, each),
+      (each) => isInjected || SESSION_ERRORS.includes(each) || !isExpectedError(api, each),
     )
     const result = outcome === 'disconnected' ? 'connection closed' : unusual.join(', ')
     if (result === '' || (isBrokerClientId(clientId) && !isInjected)) continue
@@ -235,8 +234,10 @@ function succeededTopics({ response = {} }: JournalEntry): readonly string[] {
 
 /** Names the group or the topics of a request, if it has them. */
 function subjectOf({ request }: JournalEntry, omitted: readonly string[] = []): string {
-  const { groupId, topics, topicData = topics } = request
-  if (typeof groupId === 'string') return ` for group ${groupId}`
+  const { groups, topics, topicData = topics } = request
+  const groupId =
+    request.groupId || (Array.isArray(groups) && listed(groups.map((each) => each.groupId ?? each)))
+  if (groupId) return ` for group ${groupId}`
   const names = (Array.isArray(topicData) ? topicData : [])
     .flatMap((each) => each?.name || each?.topic || [])
     .filter((name) => !omitted.includes(name))

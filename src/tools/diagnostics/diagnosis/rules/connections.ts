@@ -74,10 +74,9 @@ export const CONNECTION_RULES = {
   'unsupported-version': {
     tone: 'bad',
     title: 'API version is not supported',
-    cause:
-      'The client uses a request version that the broker does not serve. Kafka 4 removed the versions before Kafka 2.1.',
+    cause: 'The client uses a request version that the broker does not serve.',
     remedy:
-      'Upgrade the client or remove its fixed protocol version, or start samsa with `--set samsa.legacy.api.versions.enable=true`.',
+      'Upgrade the client or remove its fixed protocol version. If the evidence names this setting, you can instead start samsa with `--set samsa.legacy.api.versions.enable=true`.',
   },
   'invalid-request': {
     tone: 'bad',

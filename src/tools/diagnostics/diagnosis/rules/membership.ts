@@ -91,7 +91,7 @@ export const MEMBERSHIP_RULES = {
     tone: 'bad',
     title: 'Commit from outside the group was rejected',
     cause:
-      'The client is not a current member. It was removed, or assigns partitions manually while the group has members.',
+      'The commit does not have the id of a current member. The client may have been removed, or may assign partitions manually while the group has members.',
     remedy:
       'Commit before the consumer leaves. Use a separate group id for manual assignment, and stop all members before you change their offsets.',
   },
