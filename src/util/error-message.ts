@@ -36,6 +36,12 @@ export function optionNamesOf(error: unknown): readonly string[] | undefined {
   return (error as { optionNames?: readonly string[] }).optionNames ?? optionNamesOf(error.cause)
 }
 
+/** Returns the token that continues the write which an error, or one of its causes, has ended. */
+export function resumeTokenOf(error: unknown): string | undefined {
+  if (!(error instanceof Error)) return undefined
+  return (error as { resumeToken?: string }).resumeToken ?? resumeTokenOf(error.cause)
+}
+
 /** Appends text to the problem that an error states, before its advice. */
 export function addToMessage(error: Error, text: string): void {
   error.message = [problemOf(error) + text, ...adviceOf(error)].join('\n')

@@ -8,7 +8,12 @@ import type {
 } from '../../env/net/http.ts'
 import { yieldToEventLoop } from '../../env/time/scheduler.ts'
 import { ErrorCode, errorName, KafkaError } from '../../protocol/errors.ts'
-import { adviceOf, optionNamesOf, withOptionNames } from '../../util/error-message.ts'
+import {
+  adviceOf,
+  optionNamesOf,
+  resumeTokenOf,
+  withOptionNames,
+} from '../../util/error-message.ts'
 import { exceedsValues } from '../../util/json-size.ts'
 import { isBytes } from '../../util/realms.ts'
 import { textOf } from '../../util/text.ts'
@@ -290,6 +295,7 @@ function errorResponse(error: HttpError): HttpResponse {
       message,
       saw,
       optionNames: optionNamesOf(error),
+      resumeToken: resumeTokenOf(error),
       ...(advice.length > 0 && { advice }),
     },
   })

@@ -13,10 +13,9 @@ export function explainError({ code, message }: KafkaError): string {
   const name = errorName(code) as ErrorName
   const reference = errorReferences[name]
   if (reference === undefined || !message.endsWith(name)) return message
-  return `${message}. ${reference.meaning} ${ERROR_REMEDIES[name] ?? reference.cause}`.replaceAll(
-    '`',
-    '',
-  )
+  // The user has selected no broker, and samsa has tried the leaders that the metadata names.
+  const meaning = name === 'NOT_LEADER_OR_FOLLOWER' ? 'No leader was available.' : reference.meaning
+  return `${message}. ${meaning} ${ERROR_REMEDIES[name] ?? reference.cause}`.replaceAll('`', '')
 }
 
 function numberRemedy(value: string, config: string, type: string): string {

@@ -169,8 +169,8 @@ t.test('a failed import or resend continues with the token of its error', async 
   const resume = async (topic: string, action: string): Promise<void> => {
     const message = await page.getByRole('alert').filter({ hasText: 'resume token' }).textContent()
     await limit(topic, 2 ** 24)
-    await page.getByText('Resume a failed write').click()
-    await page.getByLabel('Resume token').fill(/resume token (\S+)/.exec(message!)![1]!)
+    const token = await page.getByLabel('Resume token').inputValue()
+    t.equal(token, /resume token (\S+)/.exec(message!)![1], 'the dialog enters the token')
     await screenshot(page, `resume-${topic}`)
     await click(page, action)
   }

@@ -48,7 +48,7 @@ t.test('closing a large import stops it, and its token continues it', async (t) 
     const text = await page.locator('.notice.problem span').textContent()
     t.equal(await button(page, 'Live').getAttribute('aria-pressed'), 'true')
     await screenshot(page, 'stopped-import', [1280])
-    await button(page, 'Dismiss').click()
+    if (isDryRun) await button(page, 'Dismiss').click()
     await page.unrouteAll()
     return text!
   }
@@ -63,6 +63,7 @@ t.test('closing a large import stops it, and its token continues it', async (t) 
   await button(page, 'Produce the rest').click()
   await button(page, 'Done').waitFor()
   t.equal(await broker.topic('copies').count(), 110)
+  t.equal(await page.locator('.notice').count(), 0, 'no notice advises the used token')
 })
 
 t.test('a flood, a deleted topic and a first subject close nothing', async (t) => {

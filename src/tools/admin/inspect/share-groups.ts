@@ -8,11 +8,12 @@ import {
   ShareGroupDescribeRequest,
   ShareGroupDescribeResponse,
 } from '../../../protocol/schema/share-group-describe.ts'
-import { byTopicPartition } from '../../../protocol/topic-partition.ts'
+import { byTopicPartition, type TopicPartition } from '../../../protocol/topic-partition.ts'
 import type { Brokers } from '../../cluster-client/brokers.ts'
 import { requireNoneOrAbsent } from '../groups.ts'
 import { ifSupported } from '../if-supported.ts'
 import type { GroupDescription, GroupProgress, GroupReport, GroupState } from '../views.ts'
+import { partitionIndexes, partitionOffsets } from './offsets.ts'
 
 const DESCRIBE_VERSION = 1
 /** The first version that reports lag. */
@@ -89,6 +90,23 @@ export async function startedShareOffsets(
   return (await shareOffsets(brokers, groupId)).filter(
     ({ offset, lag }) => offset >= 0 || lag === null,
   )
+}
+
+/**
+ * Returns the offsets before which a share group has completed every record. A stored start offset trails the
+ * latest acknowledgements, so a partition without a lag gets its end offset.
+ */
+export async function completedShareOffsets(
+  brokers: Brokers,
+  groupId: string,
+  started: readonly TopicPartition[],
+): Promise<GroupReport['offsets']> {
+  // The ends are read first, so that a lag of 0 covers them.
+  const ends = await partitionOffsets(brokers, partitionIndexes(started))
+  return (await startedShareOffsets(brokers, groupId)).map((each) => {
+    const end = each.lag === 0 ? ends.get(each.topic, each.partition)?.highWatermark : undefined
+    return { ...each, offset: Math.max(each.offset, end ?? each.offset) }
+  })
 }
 
 /** Returns the {@link startedShareOffsets} and the total of their known lags. */

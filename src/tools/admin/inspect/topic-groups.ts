@@ -7,7 +7,7 @@ import type { Brokers } from '../../cluster-client/brokers.ts'
 import type { GroupDescription } from '../views.ts'
 import { type KnownOffset, topicsOfMember } from './group-rows.ts'
 import { committedOffsets, describeGroup, groupIdListing } from './groups.ts'
-import { startedShareOffsets } from './share-groups.ts'
+import { completedShareOffsets, startedShareOffsets } from './share-groups.ts'
 
 /** The number of groups that are queried concurrently, before yielding to the event loop. */
 export const GROUPS_PER_SLICE = 20
@@ -119,7 +119,7 @@ export class TopicGroups {
     for (let start = 0; start < ids.length; start += GROUPS_PER_SLICE) {
       if (start > 0) await yieldToEventLoop()
       const some = ids.slice(start, start + GROUPS_PER_SLICE)
-      const outcomes = await Promise.allSettled(some.map((id) => groupReads(brokers, id)))
+      const outcomes = await Promise.allSettled(some.map((id) => this.#read(brokers, id)))
       for (const [i, outcome] of outcomes.entries()) {
         if (outcome.status === 'fulfilled') this.#add(some[i]!, outcome.value)
         else failures.push(`${some[i]} (${(outcome.reason as Error).message})`)
@@ -129,6 +129,13 @@ export class TopicGroups {
     this.#warn(
       `cannot read the offsets of ${counted(failures.length, 'group')}, such as ${failures[0]}`,
     )
+  }
+
+  async #read(brokers: Brokers, groupId: string): Promise<GroupReads> {
+    const reads = await groupReads(brokers, groupId)
+    const started = reads.committed.filter(({ topic }) => this.#commits.has(topic))
+    if (reads.description.type !== 'share' || started.length === 0) return reads
+    return { ...reads, committed: await completedShareOffsets(brokers, groupId, started) }
   }
 
   #add(groupId: string, { description, topics, committed }: GroupReads): void {

@@ -18,6 +18,10 @@ import {
 /** Epoch 0 joins the group. Negative epochs leave it, permanently or as a static member. */
 const JOINING = 0
 const isLeaving = (epoch: number): boolean => epoch < 0
+const FENCING_ERRORS: readonly number[] = [
+  ErrorCode.FENCED_MEMBER_EPOCH,
+  ErrorCode.UNKNOWN_MEMBER_ID,
+]
 /** A member that misses this many heartbeats is presumed gone. */
 const MAX_MISSED_HEARTBEATS = 3
 const DEFAULT_INTERVAL_MS = 5000
@@ -112,15 +116,20 @@ class Group {
     const isNew = errorCode === ErrorCode.NONE && memberEpoch > this.#epoch
     if (isNew) this.#epoch = memberEpoch
     if (step === undefined && !isNew) return
+    const isJoin = exchange.request.memberEpoch === JOINING
+    const hasCause = step?.cause !== undefined
+    // A heartbeat also fails while the coordinator moves, which changes no assignment.
+    if (errorCode !== ErrorCode.NONE && !hasCause) return
     const begun = this.rounds.at(-1)
-    const isOpen = begun !== undefined && begun.generation === undefined
-    if (begun === undefined || (!isOpen && (isNew || isLeaving(exchange.request.memberEpoch)))) {
+    const isOpen = begun !== undefined && begun.generation === undefined && begun.after.size > 0
+    if (begun === undefined || (!isOpen && (isNew || hasCause))) {
       this.#begin(exchange, step)
     }
     const round = this.rounds.at(-1)!
-    if (isNew) round.generation = memberEpoch
+    // A static member returns without a new epoch.
+    if (isNew || (isJoin && memberEpoch > JOINING)) round.generation = memberEpoch
     const { memberId, cause } = step ?? { memberId: memberIdOf(exchange) }
-    if (cause !== undefined) round.causes.push(cause)
+    if (cause !== undefined && !round.causes.includes(cause)) round.causes.push(cause)
     round.steps.push(
       step ?? {
         exchange,
@@ -159,10 +168,19 @@ class Group {
         cause: `${name} left.`,
       }
     }
+    if (FENCING_ERRORS.includes(response?.errorCode ?? ErrorCode.NONE)) {
+      return {
+        ...common,
+        requestText: 'sends a heartbeat',
+        responseText: `receives error ${errorName(response!.errorCode)}`,
+        cause: `The coordinator rejected the membership of ${name}.`,
+      }
+    }
     const member = known ?? newMember()
     const { requestText, cause } = this.#describeRequest(request, member, name)
     const responseText = response && this.#describeResponse(response, member)
-    member.lastMs = atMs
+    // A member whose join has failed has not been in the group.
+    if (!response?.errorCode) member.lastMs = atMs
     this.#members.set(memberId, member)
     if (requestText === undefined && responseText === undefined) return undefined
     return { ...common, requestText: requestText ?? 'sends a heartbeat', responseText, cause }
@@ -179,6 +197,7 @@ class Group {
     if (owned !== undefined) member.owned = String(owned)
     if (memberEpoch === JOINING) {
       const isBack = member.lastMs > 0
+      member.epoch = JOINING
       member.assigned = []
       return {
         requestText: `joins, subscribing to ${wanted || member.topics}`,
@@ -207,7 +226,11 @@ class Group {
     if (assignment === null) return epoch
     const partitions = this.#partitions(assignment.topicPartitions)
     const lost = (member.assigned ?? []).filter((each) => !partitions.includes(each))
+    // The coordinator repeats the assignment after a member has reconnected.
+    const isRepeated =
+      !isLater && partitions.length === member.assigned?.length && lost.length === 0
     member.assigned = partitions
+    if (isRepeated) return undefined
     const change =
       lost.length > 0 ? `must revoke ${listText(lost)}` : `is assigned ${listText(partitions)}`
     return epoch === undefined ? change : `${epoch}, and ${change}`

@@ -50,6 +50,7 @@ import { settleToken } from '../../record-io/write/unconfirmed-rows.ts'
 import type { SerializerAdvice } from '../../record-io/write/validation-advice.ts'
 import { RegistryError } from '../../schema-registry/registry-error.ts'
 import type { ConsoleContext } from '../context.ts'
+import { ResumeAdviser } from './resume-adviser.ts'
 import { RunningWrite, type RunningWrites } from './running-writes.ts'
 import { resolverOf } from './schema-routes.ts'
 
@@ -287,8 +288,8 @@ async function importRecords(
     ...(await input.validate(topics, { brokers, registry: context.schemas, serializerAdvice })),
   )
   // The page skips the chunks before this line, and returns the rest of the token.
-  const prefix = firstLine === undefined ? '' : `${firstLine}@`
-  const advise = (token: string): string => `enter the resume token ${prefix}${token}`
+  const adviser = new ResumeAdviser(firstLine === undefined ? '' : `${firstLine}@`)
+  const { advise } = adviser
   const progress = input.progress(topics, resume && (await settleToken(brokers, resume, advise)))
   const produced: ProducedBatch[] = []
   if (!dryRun) {
@@ -300,11 +301,12 @@ async function importRecords(
       sending.onWritten(name, batch)
     }
     const nowMs = (): number => context.nowMs()
-    await input.reportingProgress(
+    const writing = input.reportingProgress(
       () => input.write({ ...sending, brokers, topics, nowMs, producer, onWritten, progress }),
       advise,
       write.eventOf,
     )
+    await adviser.track(writing)
   }
   return { count: input.count, produced, schemas: input.schemas.schemas, warnings }
 }

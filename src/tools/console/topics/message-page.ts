@@ -154,7 +154,8 @@ function offlineWarning(topic: string, partitions: readonly number[]): string {
 export function requireLeaders({ topic, partitions }: PageQuery, ends: Offsets): void {
   const offline = partitions.find((each) => ends[each] === undefined)
   if (offline === undefined) return
-  throw new KafkaError(ErrorCode.LEADER_NOT_AVAILABLE, `${topic}-${offline} has no leader`)
+  const message = `${topic}-${offline} has no leader. Start the stopped brokers, or select another partition.`
+  throw new KafkaError(ErrorCode.LEADER_NOT_AVAILABLE, message)
 }
 
 /**

@@ -25,6 +25,7 @@ import { FilteredReader, lackingKeysWarning } from './filtered-reader.ts'
 import { type PageQuery, requireLeaders } from './message-page.ts'
 import type { PartitionReader } from './partition-reader.ts'
 import { type Offsets, readable } from './positions.ts'
+import { ResumeAdviser } from './resume-adviser.ts'
 import type { RunningWrite } from './running-writes.ts'
 import { resolverOf } from './schema-routes.ts'
 import { prepareTyped } from './typed-record.ts'
@@ -137,12 +138,13 @@ export async function resendConfirmed(
     )
   }
   const { nowMs, schemas: registry } = context
+  const adviser = new ResumeAdviser()
   const plan = await planResend(records, {
     brokers: context.brokers(),
     registry,
     to,
     resume,
-    advise: (token) => `enter the resume token ${token}`,
+    advise: adviser.advise,
     nowMs,
     schemas: {
       resolverOf: (topic) => resolverOf(context, topic),
@@ -152,10 +154,11 @@ export async function resendConfirmed(
   const { targets } = plan
   const warnings = [...plan.warnings, ...plan.plainData]
   if (warnings.length > 0 && !ignoreWarnings) return { warnings }
-  await plan.write(
+  const writing = plan.write(
     { ...write.begin(), producer: await context.admin.initProducerId(null) },
     write.eventOf,
   )
+  await adviser.track(writing)
   return { resent: targets, warnings }
 }
 

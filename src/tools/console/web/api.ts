@@ -8,6 +8,8 @@ export const OUTCOME_UNKNOWN = 'OUTCOME_UNKNOWN'
 export class ApiError extends Error {
   /** The lines of the message that give a remedy. */
   advice: readonly string[] = []
+  /** The token that continues a failed write. */
+  resumeToken: string | undefined
   readonly code: string
   readonly status
   /** Unix time in ms of the earlier result that is still displayed, if any. */
@@ -184,10 +186,11 @@ async function send(
 function failure(status: number, text: string): ApiError {
   try {
     const { error } = JSON.parse(text) as {
-      error: Pick<ApiError, 'code' | 'message'> & { advice?: string[] }
+      error: Pick<ApiError, 'code' | 'message' | 'resumeToken'> & { advice?: string[] }
     }
     return Object.assign(new ApiError(error.code, error.message, status), {
       advice: error.advice ?? [],
+      resumeToken: error.resumeToken,
     })
   } catch {
     return new ApiError(

@@ -47,6 +47,8 @@ export interface JoinAttempt {
   topics?: readonly string[] | undefined
   /** A regular expression that the broker evaluates (KIP-848). */
   pattern?: string
+  /** Whether the client has sent the epoch of a member that had already joined. */
+  isMember?: boolean
   /** A share consumer names its member on each of its connections. */
   shareMemberId?: string
 }
@@ -131,6 +133,7 @@ export class LookupHistory {
     if (memberEpoch < 0 || !groupId) return
     const join = this.#join(groupId, protocolType, nowMs)
     if (join === undefined) return
+    if (memberEpoch > 0) join.isMember = true
     if (protocolType === 'share') join.shareMemberId = bounded(request.memberId ?? '')
     if (subscribedTopicNames) join.topics = boundedTopics(subscribedTopicNames)
     if (subscribedTopicRegex) join.pattern = bounded(subscribedTopicRegex)

@@ -12,6 +12,8 @@ const MAX_NAMED = 12
 const WITHOUT_TOKEN =
   'To continue without duplicates, omit the written records, or delete their topics first'
 
+const NO_LEADER = 'No leader was available. Start the stopped brokers, or wait for the election.'
+
 /** The errors whose cause the user must remove first. The remedy of a temporary error would repeat the whole write. */
 const LASTING_ERRORS: readonly ErrorCode[] = [
   ...REJECTIONS,
@@ -58,7 +60,9 @@ export function addFailureReport(error: Error, failure: FailedWrite): void {
 
 /** Returns the remedy for a bare error name, which `explainError` no longer finds before a report. */
 function remedyOf(error: Error): string | undefined {
-  if (!(error instanceof KafkaError) || !LASTING_ERRORS.includes(error.code)) return undefined
+  if (!(error instanceof KafkaError)) return undefined
   const name = errorName(error.code) as ErrorName
-  return error.message.endsWith(name) ? ERROR_REMEDIES[name] : undefined
+  if (!error.message.endsWith(name)) return undefined
+  if (error.code === ErrorCode.NOT_LEADER_OR_FOLLOWER) return NO_LEADER
+  return LASTING_ERRORS.includes(error.code) ? ERROR_REMEDIES[name] : undefined
 }

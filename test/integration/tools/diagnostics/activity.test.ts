@@ -224,6 +224,21 @@ t.test('a sentence shows why a member has no partition', async (t) => {
   )
 })
 
+t.test('a sentence does not rewrite what happened earlier', async (t) => {
+  const { connect, says } = await setUp(t)
+  const shop = connect('shop')
+  await shop.send(ApiKey.Metadata, 4, { topics: [{ name: 'small' }] })
+  await connect('admin').send(ApiKey.DeleteTopics, 4, { topicNames: ['small'], timeoutMs: 9000 })
+  await says('shop', /^requested metadata for the deleted topic "small"/)
+  const member = connect('member')
+  await member.send(ApiKey.ConsumerGroupHeartbeat, 1, {
+    groupId: 'g',
+    memberId: 'a',
+    memberEpoch: 3,
+  })
+  await says('member', /^sent heartbeats of a member that had joined earlier/)
+})
+
 t.test('clients that stop before they produce or fetch get the usual causes', async (t) => {
   const { broker, connect, says, hints } = await setUp(t)
   t.match(await hints(), /^No client has sent a request.*--docker-port/)

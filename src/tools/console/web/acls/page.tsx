@@ -64,6 +64,9 @@ export function AclsPage() {
           Showing the first {shown.length} of {value.total}. The filter covers all of them.
         </small>
       )}
+      <small>
+        To change the ACLs, use <code>samsa acls</code>.
+      </small>
     </>
   )
 }
@@ -73,7 +76,7 @@ const NoAcls = ({ isEnabled }: { isEnabled: boolean }) =>
     <EmptyState title="No ACLs yet">
       <p>
         Only super users have access, unless <code>allow.everyone.if.no.acl.found</code> is true.
-        Add ACLs with <code>samsa tool kafka-acls</code>.
+        Add ACLs with <code>samsa acls create</code>.
       </p>
     </EmptyState>
   ) : (

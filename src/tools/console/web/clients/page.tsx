@@ -67,10 +67,7 @@ const NoClients = ({ kafka }: { kafka: string }) => (
       Connect a client to <code>{kafka}</code>. This page shows its activity and, if it receives no
       records, the reason.
     </p>
-    <p>
-      If your client is already running, check its bootstrap address. For a quick test, run{' '}
-      <code>kcat -b {kafka} -L</code>
-    </p>
+    <p>If your client is already running, check its bootstrap address.</p>
     <p>
       New to Kafka? Start with the <a href={linkTo(['reference', 'labs'])}>labs</a>, or watch the{' '}
       <a href={linkTo(['diagram'])}>live picture</a> of this cluster while you send a sample record:{' '}

@@ -19,6 +19,7 @@ export interface ActionState {
 interface Notice {
   readonly text: string
   readonly isFailure?: boolean
+  readonly resumeToken?: string | undefined
 }
 
 const WAITING = 'Waiting for the result of the request that was already sent…'
@@ -32,6 +33,13 @@ function setNotice(key: object, notice: Notice | undefined): void {
   if (notice === undefined) notices.delete(key)
   else notices.set(key, notice)
   onNoticesChanged()
+}
+
+/** Removes the notices that advise a resume token, which would now write duplicates. */
+export function dismissResumed(token: string): void {
+  for (const [key, { resumeToken }] of notices) {
+    if (resumeToken === token) setNotice(key, undefined)
+  }
 }
 
 /**
@@ -72,7 +80,8 @@ async function runOwned(label: string, action: Action, signal: AbortSignal): Pro
     if (isAbandoned) setNotice(key, { text: `${label}: ${outcome}` })
   } catch (error) {
     if (!signal.aborted) throw error
-    const failure = { text: `${label}: ${toApiError(error).message}`, isFailure: true }
+    const { message, resumeToken } = toApiError(error)
+    const failure = { text: `${label}: ${message}`, isFailure: true, resumeToken }
     setNotice(key, error === signal.reason ? undefined : failure)
   } finally {
     signal.removeEventListener('abort', abandon)

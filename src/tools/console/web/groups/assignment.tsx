@@ -100,7 +100,7 @@ function Boxes({
             .map(({ partition, lag, leader, isLagUnreported }) => (
               <dd
                 key={partition}
-                class={leader < 0 ? 'bad' : lag ? 'behind' : undefined}
+                class={leader < 0 ? 'bad' : lagClass(lag)}
                 title={`${name}-${partition}: ${leader < 0 ? 'no leader' : isLagUnreported ? 'lag unknown' : lag === null ? 'no committed offset' : `lag ${formatNumber(lag)}`}`}
               >
                 {partition}
@@ -110,4 +110,9 @@ function Boxes({
       ))}
     </dl>
   )
+}
+
+function lagClass(lag: number | null): string | undefined {
+  if (lag === null) return 'unknown'
+  return lag > 0 ? 'behind' : undefined
 }

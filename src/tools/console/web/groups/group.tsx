@@ -1,3 +1,4 @@
+import { useState } from 'preact/hooks'
 import {
   hasUnknownLag,
   totalLag,
@@ -35,18 +36,23 @@ export function GroupView({ groupId, tab }: { groupId: string; tab: string | und
     error,
     reload,
   } = useQuery((signal) => get<DiagnosedGroup>(pathOf(groupId), { signal }), [groupId], POLL_MS)
+  const [changes, setChanges] = useState(0)
+  const onChanged = () => {
+    setChanges((last) => last + 1)
+    reload()
+  }
   if (group === undefined) return error ? <NoGroup groupId={groupId} error={error} /> : <Pending />
   const shown = group.problems.flatMap(({ findings }) => findings.map(({ text }) => text))
   const tabs = tabsOf(group)
   const selected = tabs.find(([name]) => name === tab)?.[0] ?? 'members'
   return (
     <>
-      <Head key={groupId} group={group} reload={reload} />
+      <Head key={groupId} group={group} reload={onChanged} />
       {error && <ErrorAlert error={error} />}
       {group.problems.map((problem) => (
         <ProblemCard key={problem.id} problem={problem} />
       ))}
-      <LagAnswers groupId={groupId} />
+      <LagAnswers key={changes} groupId={groupId} />
       <Findings findings={group.findings.filter(({ text }) => !shown.includes(text))} />
       <Tabs
         label="Group views"

@@ -226,15 +226,10 @@ function FilterField({ filter, exchanges, onFilter }: FilterFieldProps) {
 }
 
 const ClientHint = ({ kafka }: { kafka: string }) => (
-  <>
-    <p>
-      The capture is running. Connect a client to <code>{kafka}</code> to see each request and
-      response, decoded byte by byte.
-    </p>
-    <p>
-      For a quick test, run <code>kcat -b {kafka} -L</code>
-    </p>
-  </>
+  <p>
+    The capture is running. Connect a client to <code>{kafka}</code> to see each request and
+    response, decoded byte by byte.
+  </p>
 )
 
 const NoRequests = ({ filter, kafka, children }: Omit<ResultsProps, 'exchanges' | 'hasRoutine'>) =>

@@ -13,12 +13,20 @@ import type {
   ImportResult,
   UnclearFile,
 } from '../../topics/import-route.ts'
-import { ApiError, post, postQuery, postWrite, toApiError, useQuestion } from '../api.ts'
+import {
+  ApiError,
+  OUTCOME_UNKNOWN,
+  post,
+  postQuery,
+  postWrite,
+  toApiError,
+  useQuestion,
+} from '../api.ts'
 import { Dialog } from '../components/dialog.tsx'
 import { Checkbox, Form, Select, TextField } from '../components/form.tsx'
 import { formatCount, formatNumber } from '../components/format.ts'
 import { base64Of, linesOf } from './files.ts'
-import { ResumeField } from './resume-field.tsx'
+import { ResumeField, trackResume } from './resume-field.tsx'
 import { mayBeWritten, pathOf } from './use-messages.ts'
 import { Warnings } from './warnings.tsx'
 
@@ -80,10 +88,13 @@ export function Import({ topic, onImported, onClose }: ImportProps) {
   }
   const produce = async (signal: AbortSignal) => {
     const upload = { topic, file: file!, signal }
-    const { count, warnings } = await (isLarge(file!)
+    const write = isLarge(file!)
       ? importChunks(upload, partitionByKey, resume, setStatus)
       : importFile(upload, { ...settings, resume: resume || undefined }, setStatus)
-    ).finally(() => setStatus(''))
+    const { count, warnings } = await trackResume(write, {
+      value: resume,
+      onValue: setResume,
+    }).finally(() => setStatus(''))
     const outcome = `${resume ? 'Produced the rest of' : 'Produced'} ${formatCount(count, 'record')} to ${topic}.`
     setStatus(outcome)
     setStage({ name: 'done', warnings })
@@ -211,12 +222,15 @@ function ShownData({ of: shown }: { of: Shown }) {
   )
 }
 
+/** The options can have scrolled the dialog past the preview. */
+const reveal = (element: Element | null): void => element?.scrollIntoView({ block: 'nearest' })
+
 /** @param isPartial whether only the start of the file was read */
 const Preview = ({ layout, preview, count, isPartial }: CheckedFile & { isPartial: boolean }) =>
   count === 0 ? (
     <div role="status">The file has no records.</div>
   ) : (
-    <div role="status">
+    <div role="status" ref={reveal}>
       The file is read as {layout}, and has {isPartial && 'more than '}
       {formatCount(count, 'record')}. Its first records:
       <ol style={{ overflowWrap: 'anywhere' }}>
@@ -232,10 +246,11 @@ const Preview = ({ layout, preview, count, isPartial }: CheckedFile & { isPartia
 const contentOf = async (file: File) => ({ name: file.name, base64: await base64Of(file) })
 
 /** Adds the file's name to an error, unless the user has stopped the request. */
-function fileError({ file, signal }: Upload, error: unknown, addition = ''): unknown {
+function fileError({ file, signal }: Upload, error: unknown): unknown {
   if (error === signal.reason) return error
-  const { code, message, status } = toApiError(error)
-  return new ApiError(code, `${file.name}: ${message}${addition}`, status)
+  const failure = toApiError(error)
+  failure.message = `${file.name}: ${failure.message}`
+  return failure
 }
 
 /** @throws ApiError */
@@ -344,8 +359,8 @@ async function importChunks(
   } catch (error) {
     const failure = toApiError(error)
     const next = writingLine === startLine ? resume : `${writingLine}@`
-    const before = writingLine > 1 ? describeEarlierChunks(failure, writingLine, next) : ''
-    throw fileError(upload, error, before)
+    if (writingLine > 1) addEarlierChunks(failure, writingLine, next)
+    throw fileError(upload, failure)
   }
   return { count: total, warnings: [...warnings] }
 }
@@ -354,9 +369,11 @@ const stopped = (outcome: string): ApiError =>
   new ApiError('STOPPED', `The import was stopped. ${outcome}`)
 
 /** @param line the first line of the chunk that failed */
-function describeEarlierChunks({ code, advice }: ApiError, line: number, token: string): string {
-  const written = `\nEarlier requests wrote all records before line ${line}.`
+function addEarlierChunks(failure: ApiError, line: number, token: string): void {
+  failure.message += `\nEarlier requests wrote all records before line ${line}.`
   // The dry run has accepted the lines, so a bad request has a wrong token.
-  if (advice.length > 0 || code === 'BAD_REQUEST') return written
-  return `${written} To continue there, enter the resume token ${token}`
+  if (failure.advice.length > 0 || failure.code === 'BAD_REQUEST') return
+  failure.message += ` To continue there, enter the resume token ${token}`
+  // A request without a response may have written its records.
+  if (failure.code !== OUTCOME_UNKNOWN) failure.resumeToken = token
 }

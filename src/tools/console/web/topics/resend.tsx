@@ -8,7 +8,7 @@ import { ErrorAlert } from '../components/display.tsx'
 import { Form, TextField } from '../components/form.tsx'
 import { formatCount, formatNumber } from '../components/format.ts'
 import { linkTo } from '../location.ts'
-import { ResumeField } from './resume-field.tsx'
+import { ResumeField, trackResume } from './resume-field.tsx'
 import { lateWarnings, TimeRangeNote } from './time-range.tsx'
 import { mayBeWritten, pathOf } from './use-messages.ts'
 import { Warnings } from './warnings.tsx'
@@ -59,12 +59,10 @@ function Confirmation(props: ResendProps & { readonly preview: Preview }) {
     const body = { ...selection, until, topicId, confirm }
     const ifLost = mayBeWritten(confirm.to ?? 'their original topics')
     const path = `${pathOf(topic)}/resend`
-    const result = await postWrite<ResendResult>(
-      path,
-      body,
-      { ifLost, signal },
-      setWritten,
-    ).finally(() => setWritten(0))
+    const write = postWrite<ResendResult>(path, body, { ifLost, signal }, setWritten)
+    const result = await trackResume(write, { value: resume, onValue: setResume }).finally(() =>
+      setWritten(0),
+    )
     setResult(result)
     return describeResult(result)
   }

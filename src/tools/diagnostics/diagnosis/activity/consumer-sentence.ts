@@ -99,6 +99,7 @@ function withoutFetches(client: ObservedClient, context: ActivityContext): strin
     return `used its group with the protocol type ${join.protocolType}, and fetched no records for it`
   const assignment = assignmentOf(run, context)
   const hasJoined = members.some(({ assignments }) => assignments > 0)
+  if (!hasJoined && join?.isMember) return 'sent heartbeats of a member that had joined earlier'
   if (!hasJoined) return `received 0 records: ${unfinishedJoin(run, context)}`
   if (assignment.length === 0) return `received 0 records: ${noAssignment(client, context)}`
   const start = `was assigned ${namesOf(assignment)}`
@@ -120,7 +121,7 @@ function withoutFetches(client: ObservedClient, context: ActivityContext): strin
 
 function subscriptionText(join: JoinAttempt | undefined, context: ActivityContext): string {
   if (join?.pattern !== undefined) return `the pattern ${join.pattern}`
-  if (join?.topics === undefined) return 'unknown topics'
+  if (join?.topics === undefined) return 'its topics'
   return join.topics.length > 0
     ? topicsText(join.topics, context)
     : 'no topics, as with a pattern that matches none, a subscribe() that is not awaited, or a NestJS client that only emits'
@@ -133,6 +134,7 @@ function unfinishedJoin(run: ClientRun, context: ActivityContext): string {
   const outcome = isConnected
     ? `has not completed its group join after ${time}`
     : `disconnected ${time} into its group join, before it had an assignment`
+  if (join?.topics === undefined && join?.pattern === undefined) return `it ${outcome}`
   return `it subscribed to ${subscriptionText(join, context)}, and ${outcome}`
 }
 

@@ -117,5 +117,7 @@ export function similarTopic(topic: string, { unreadTopics, evidence }: Activity
 export function topicsText(names: readonly string[], context: ActivityContext): string {
   const exists = (name: string): boolean => context.topicNames.has(name)
   const missing = names.filter((name) => !exists(name))
-  return listed([...missing.map((name) => `the missing topic "${name}"`), ...names.filter(exists)])
+  const describe = (name: string): string =>
+    `the ${context.evidence.history.wasDeleted(name) ? 'deleted' : 'missing'} topic "${name}"`
+  return listed([...missing.map(describe), ...names.filter(exists)])
 }

@@ -14,7 +14,7 @@ export const CONNECTION_RULES = {
     title: 'Client sends plaintext to a TLS listener',
     cause: 'The listener requires TLS, but the client has not enabled it.',
     remedy: ({ setting }) =>
-      `Enable TLS in the client with ${setting('security.protocol=SSL')}, and trust the CA certificate of the broker.`,
+      `Enable TLS in the client with ${setting('security.protocol=SSL')}, and trust the CA certificate of the broker. If the listener also has SASL, the protocol is \`SASL_SSL\`, with a user's credentials.`,
   },
   'tls-handshake-failed': {
     tone: 'bad',

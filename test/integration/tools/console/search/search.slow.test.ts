@@ -17,7 +17,9 @@ import {
 } from '../../../../../src/tools/console/web/search/search-results.ts'
 import type { Condition } from '../../../../../src/tools/record-io/display/record-filter.ts'
 import { assertMatch } from '../../../../support/assert-match.ts'
+import { Fixture } from '../../../../support/broker-fixture.ts'
 import { startKafka } from '../../../../support/client/kafka-fixture.ts'
+import { ShareMember } from '../../../../support/share-member.ts'
 
 const HIT: Condition = { place: 'any', operator: 'contains', text: 'hit' }
 
@@ -223,4 +225,24 @@ t.test('reports the records in a format from before Kafka 0.11', async (t) => {
   }
   assertMatch(t, await previewAt(0), { count: 1, warnings: [/before Kafka 0.11/] })
   t.strictSame((await previewAt(2)).warnings, [])
+})
+
+t.test('a share group has committed past the records that it has accepted', async (t) => {
+  const seed = {
+    topics: { jobs: { records: [{ value: 'a' }, { value: 'b' }] } },
+    shareGroups: { workers: { offsets: { jobs: 0 } } },
+  }
+  const fixture = await Fixture.start(t, { seed, controlPort: 0 })
+  const notCommittedBy = async (offset: number) => {
+    const records = [{ topic: 'jobs', partition: 0, offset }]
+    const search = new SearchClient(fixture.broker.controlUrl!)
+    return (await search.send<GroupsResponse>('groups', { records })).records[0]!.notCommittedBy
+  }
+  const member = new ShareMember(fixture.client('worker'), 'workers', 'anna', ['jobs'])
+  await member.join()
+  await member.fetch({ maxWaitMs: 5000 })
+  t.strictSame(await notCommittedBy(1), ['workers'])
+  await member.acknowledge({ topic: 'jobs', first: 0, last: 1 })
+  t.strictSame(await notCommittedBy(1), [])
+  t.strictSame(await notCommittedBy(2), ['workers'], 'a later record')
 })

@@ -156,6 +156,30 @@ t.test('reconstructs consumer protocol rebalances from heartbeats', async (t) =>
     labels.join('\n'),
   )
   t.match(left!.members[0], { name: 'a', after: { length: 4 } })
+
+  await heartbeat('a', second + 1, [0, 1, 2, 3])
+  const settled = rebalances()
+  const invalid = { groupId: 'billing', memberId: 'a', memberEpoch: second + 1, instanceId: '' }
+  await client.send(ApiKey.ConsumerGroupHeartbeat, 1, invalid, { clientId: 'a' })
+  const full = {
+    ...invalid,
+    instanceId: null,
+    rebalanceTimeoutMs: 60_000,
+    subscribedTopicNames: ['orders'],
+    topicPartitions: [{ topicId, partitions: [0, 1, 2, 3] }],
+  }
+  await client.send(ApiKey.ConsumerGroupHeartbeat, 1, full, { clientId: 'a' })
+  t.strictSame(rebalances(), settled, 'an error and a repeated assignment extend no rebalance')
+  await heartbeat('a', 99)
+  await heartbeat('a', 0, [])
+  await heartbeat('a', -1)
+  await heartbeat('c', 0, [])
+  t.strictSame(
+    rebalances()
+      .slice(0, 3)
+      .map(({ causes }) => causes),
+    [['c joined.'], ['a left.'], ['The coordinator rejected the membership of a.', 'a rejoined.']],
+  )
 })
 
 t.test('names a rejoin, a changed subscription and a departure as causes', async (t) => {
