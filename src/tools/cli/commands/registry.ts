@@ -66,11 +66,13 @@ const READ_ONLY =
 
 function asControlCommand(form: CommandForm): CommandForm {
   const options = { ...form.options, bootstrap: CONNECTION_OPTIONS.bootstrap }
-  return { ...form, options, effect: () => (READ_ONLY.test(form.words) ? 'reads' : 'writes') }
+  const change = DELETING.test(form.words) ? 'deletes' : 'writes'
+  return { ...form, options, effect: () => (READ_ONLY.test(form.words) ? 'reads' : change) }
 }
 
 /** Commands that delete records, offsets, schemas or access rights. */
-const DELETING = /^(\w+ delete|topics (purge|trim)|groups (reset|commit)|brokers remove)$/
+const DELETING =
+  /^(\w+ delete|topics (purge|trim)|groups (reset|commit)|brokers remove|reset|snapshot restore)$/
 const WRITING =
   /^(produce|import|generate|resend|brokers empty|groups expire-locks|\w+ (create|register|add-partitions|alter|set|set-level|unset))$/
 /** Commands that change configs, and the configs that can then delete records. */

@@ -28,7 +28,7 @@ export class TargetGuard {
     for (const sentence of describeIgnoredFiles()) this.notify(`warning: ${sentence}`)
     const address = `-b ${shellQuote(bootstrap)}`
     const state = isReached ? broker?.state : undefined
-    const owner = state && otherOwnerOf(state)
+    const owner = state && otherOwnerOf(state, this.effect === 'deletes')
     if (owner !== undefined) {
       const fact = `the broker at ${bootstrap} belongs to ${owner.text}`
       if (this.effect !== 'reads')

@@ -40,8 +40,11 @@ export function ownerOf(state: BrokerState): Owner | undefined {
 export const belongsTo = (state: BrokerState, { directory }: LocalProject): boolean =>
   state.project !== undefined && ownerOf(state)?.path === directory
 
-/** Returns a broker's owner, if the working directory is in a project that neither owns nor started the broker. */
-export function otherOwnerOf(state: BrokerState): Owner | undefined {
+/**
+ * Returns a broker's owner, if the working directory is in a project that neither owns nor started the broker.
+ * @param isDeleting whether a project file's broker is also foreign outside any project
+ */
+export function otherOwnerOf(state: BrokerState, isDeleting = false): Owner | undefined {
   const { project, directories, workingDirectory } = state
   // Such a broker has neither a file nor data that another project could lose.
   if (project?.file === undefined && directories === null) return undefined
@@ -50,7 +53,8 @@ export function otherOwnerOf(state: BrokerState): Owner | undefined {
     // The branch of a worktree can lack the project file.
     const [owner, directory] = [ownerOf(state)!, currentDirectory()]
     const isSibling = directory !== undefined && areSiblingWorktrees(directory, owner.path)
-    return isSibling && workingDirectory !== directory ? owner : undefined
+    const isProtected = isDeleting && project?.file !== undefined && !state.isForTests
+    return (isSibling || isProtected) && workingDirectory !== directory ? owner : undefined
   }
   if (belongsTo(state, here)) return undefined
   const isStartedHere =

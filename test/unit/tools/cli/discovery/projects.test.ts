@@ -130,10 +130,10 @@ t.test('a broker belongs to its project file, or else to its data', async (t) =>
   t.equal(ownerOf(broker(undefined, 'data', { project: undefined }))?.path, at('data'))
   t.equal(ownerOf(broker(undefined, undefined, { project: undefined })), undefined)
 
-  const foreignIn = (state: BrokerState): string[] =>
+  const foreignIn = (state: BrokerState, isDeleting = false): string[] =>
     ['', 'main', 'main/src', 'side', 'other'].filter((directory) => {
       process.chdir(at(directory))
-      return otherOwnerOf(state) !== undefined
+      return otherOwnerOf(state, isDeleting) !== undefined
     })
   t.strictSame(foreignIn(broker(FILE, undefined)), ['side', 'other'])
   t.strictSame(foreignIn(broker(undefined, 'main/samsa-data')), ['side', 'other'])
@@ -141,4 +141,10 @@ t.test('a broker belongs to its project file, or else to its data', async (t) =>
   t.strictSame(foreignIn(broker('ci.yaml', undefined)), ['side', 'other'], 'main has started it')
   t.strictSame(foreignIn(broker(FILE, undefined, { workingDirectory: at('other') })), ['side'])
   t.strictSame(foreignIn(broker(FILE, undefined, { workingDirectory: at('side') })), ['other'])
+
+  const deletes = (state: BrokerState): boolean => !foreignIn(state, true).includes('')
+  t.notOk(deletes(broker(FILE, undefined)), 'outside a project')
+  t.ok(deletes(broker(undefined, 'main/samsa-data')), 'it has no project file')
+  t.ok(deletes(broker(FILE, undefined, { isForTests: true })), "it is a test's")
+  t.ok(deletes(broker(FILE, undefined, { workingDirectory: at('') })), 'it was started there')
 })
