@@ -62,8 +62,8 @@ export const EXCLUSIONS: Readonly<Record<string, readonly string[]>> = {
     ...control('POST /wait/request, GET /acls/needed'),
     ...pages('POST /exchanges/open, POST /bytes'),
   ],
-  'Only a command on a terminal sends it, and it reads no more records than the seed has.':
-    control('GET /reset/preview'),
+  'Only a command on a terminal sends it, and it reads no more records than the seed or the snapshot has.':
+    control('GET /reset/preview, GET /snapshots/{id}/preview'),
   'A timed command sends this request.':
     control(`POST /restart, POST /wait/group, POST /wait/commit,
     POST /wait/share-records, POST /share-groups/{groupId}/expire-locks, POST /seed-uploads,

@@ -183,6 +183,7 @@ export abstract class EmbeddedKafka implements RunningBrokers {
       },
       isUsable: () => parts.failure === undefined && parts.nodes.some(({ isRunning }) => isRunning),
       isTested: () => parts.instruments.isAttached,
+      isForTests: () => parts.instruments.isForTests,
       isInMemory: parts.nodes[0]!.disk.isMemoryStore,
     })
     this.content.isUndoEnabled =
@@ -762,9 +763,9 @@ export abstract class EmbeddedKafka implements RunningBrokers {
         seed: (seed) => this.#seeding.run(() => this.#addSeed(seed)),
         reset: ({ checkFaults = this.#scopes.hasOpenScope, ...options }) =>
           this.#resetAndWarn(options, checkFaults),
-        undo: () => this.content.undo(),
-        restore: (snapshot) => this.content.restore(snapshot),
-        topicsWithOwnRecords: () => this.content.topicsWithOwnRecords(),
+        undo: (options) => this.content.undo(options),
+        restore: (snapshot, options) => this.content.restore(snapshot, options),
+        topicsWithOwnRecords: (snapshot) => this.content.topicsWithOwnRecords(snapshot),
         baselineNames: () => this.content.baselineNames(),
       },
       isForTests: instruments.isForTests,

@@ -127,13 +127,18 @@ t.test("up and env warn if the shell has another worktree's address", async (t) 
 })
 
 t.test('env --output replaces only its own file, and only on success', async (t) => {
-  await using machine = new Machine(t, { [A]: 'port: 0', 'a/.env': 'DATABASE=x\n' })
+  await using machine = new Machine(t, { [A]: 'port: 0' })
   const read = (name: string): string => readFileSync(machine.path(`a/${name}`), 'utf8')
   const { addresses } = await json(machine, 'a', 'up')
-  for (const attempt of ['new', 'existing'])
-    t.match(await machine.run('a', 'env --output .env.kafka'), SILENT, attempt)
-  t.match(await machine.run('a', 'env --output .env'), { exitCode: 1, stderr: /also has DATABASE/ })
-  t.equal(read('.env'), 'DATABASE=x\n')
+  machine.write({ 'a/.env.kafka': (await machine.run('a', 'env --format dotenv')).stdout })
+  for (const flags of [' --bootstrap-env BROKERS', ''])
+    t.match(await machine.run('a', `env --output .env.new${flags}`), SILENT, flags)
+  t.match(await machine.run('a', 'env --output .env.kafka'), SILENT, 'it has the same variables')
+  for (const text of ['KAFKA_SASL_PASSWORD=only-copy\n', `${read('.env.kafka')}# KEY=x\n`]) {
+    machine.write({ 'a/.env': text })
+    t.match(await machine.run('a', 'env --output .env'), { exitCode: 1, stderr: /would be lost/ })
+    t.equal(read('.env'), text)
+  }
   machine.write({ [A]: `port: 0\n${ORDERS}` })
   t.match(await machine.run('a', 'reset'), { exitCode: 0, stderr: /config\.yaml changed, but/ })
   await machine.run('a', 'down')
@@ -227,7 +232,7 @@ t.test(
 )
 
 t.test(
-  'on a terminal, a reset asks only before it deletes own records',
+  'on a terminal, a reset and a restore ask only before they delete own records',
   skipUnlessLinux('needs script'),
   async (t) => {
     await using machine = new Machine(t, { [A]: `port: 0\n${ORDERS}` })
@@ -256,6 +261,12 @@ t.test(
     t.notMatch(await records(), /cake/)
     await machine.run('a', 'produce orders cake')
     t.match(onTerminal(`${samsa} reset --yes`), unasked)
+    await machine.run('a', 'produce orders bun')
+    await machine.run('a', 'snapshot')
+    t.match(onTerminal(`${samsa} snapshot restore 1`), unasked)
+    await machine.run('a', 'produce orders cake')
+    t.match(onTerminal(`${samsa} snapshot restore 1`, 'n\n'), { status: 1, stdout: /of orders/ })
+    t.match(onTerminal(`${samsa} snapshot restore 1 --yes`), unasked)
     const inTest = shellQuote(`${samsa} produce orders cake && ${samsa} reset`)
     t.match(onTerminal(`${samsa} exec -- sh -c ${inTest}`), unasked)
   },
@@ -322,4 +333,23 @@ t.test("another broker on a stopped project's port accepts writes, but no deleti
   for (const line of ['topics delete orders', 'reset'])
     t.equal((await machine.run('a', line)).exitCode, 1, line)
   t.strictSame(compose.topics(), ['orders'])
+})
+
+t.test("outside a project, a command deletes a project's data only by its address", async (t) => {
+  await using machine = new Machine(t, { [A]: ORDERS, 'b/other.txt': '', 'c/other.txt': '' })
+  await machine.run('a', 'up')
+  for (const line of ['produce orders own', 'snapshot', 'topics'])
+    t.equal((await machine.run('b', line)).exitCode, 0, line)
+  const refusal = { exitCode: 1, stderr: /belongs to the project in .* add -b / }
+  for (const line of ['reset', 'reset --undo', 'snapshot restore 1', 'topics delete orders'])
+    t.match(await machine.run('b', line), refusal, line)
+  const address = /-b \S+/.exec((await machine.run('b', 'reset')).stderr)![0]
+  t.match(await machine.run('b', `reset ${address}`), { stdout: /deleted records of: orders/ })
+  await machine.run('a', 'down')
+
+  await machine.run('c', 'up')
+  t.match(await machine.run('b', 'reset'), SILENT, 'a broker without a project file')
+  await machine.run('c', 'down')
+  await machine.run('b', `start --background --project ../${A}`)
+  t.match(await machine.run('b', 'reset'), SILENT, 'a broker that was started here')
 })

@@ -17,7 +17,7 @@ import {
   type PlainSeed,
   withReplicasOf,
 } from './contents.ts'
-import { DAY_MS, describeSeed, type Generator, TOPICS } from './generator.ts'
+import { DAY_MS, describeSeed, Generator, TOPICS } from './generator.ts'
 import { Model, type State, type Verdict } from './model.ts'
 import { Site } from './site.ts'
 import type { World } from './world.ts'
@@ -56,8 +56,9 @@ async function load(world: World, seed: PlainSeed | Clone, verdict: Verdict): Pr
     broker.seed(isPlain ? seed : world.pathOf(seed)),
   )
   if (!isLoaded) return site.check()
+  const before = model.contents
   await site.check(isPlain ? [model.afterSeed(seed)] : model.afterClone(seed))
-  model.noteSeed(isPlain ? seed : undefined)
+  model.noteSeed(isPlain ? seed : undefined, before)
 }
 
 export const addSeed = (world: World, g: Generator): Promise<void> =>
@@ -174,6 +175,15 @@ export async function replace({ site, model, log }: World, replacement: Replacem
   if (replacement.keepTopics === undefined) model.change()
   else model.noteReset(replacement.keepTopics)
   await site.check(replacement.states)
+}
+
+/** Runs several replacements without a write between them, and reads the undo that they leave. */
+export async function replaceRepeatedly(world: World, g: Generator): Promise<void> {
+  if (g.chance(0.5)) await addSeed(world, g)
+  const restore = () => restoreOf(world, new Generator(world.snapshots.length, g.step))
+  const kinds = [restore, restore, () => resetOf(world, g.chance(0.35)), () => undoOf(world)]
+  for (let i = 0; i < 2; i++) await replace(world, g.pick(kinds)!())
+  await replace(world, undoOf(world))
 }
 
 /** Returns the byte arrays at any depth of a value. */

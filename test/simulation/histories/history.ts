@@ -8,6 +8,7 @@ import {
   createTopic,
   isolate,
   replace,
+  replaceRepeatedly,
   resetOf,
   restoreDamaged,
   restoreOf,
@@ -92,6 +93,9 @@ export async function runHistory(
       if (world.steps.length === length) world.steps.pop()
       else world.events.add(name)
     }
+    // This comes last, so that the seeds of former failures keep their steps.
+    world.steps.push('end. several replacements')
+    await replaceRepeatedly(world, new Generator(seed, STEP_COUNT + 1))
     return world.events
   } catch (cause) {
     const message = [`seed ${seed}: ${(cause as Error).message}`, ...world.steps].join('\n')

@@ -38,6 +38,8 @@ export class Model {
   state: State = { contents: emptyContents(), undo: [undefined] }
   /** The contents that a reset restores. */
   baseline = emptyContents()
+  /** The values that a seed of this run has taken into the baseline, although it did not write them. */
+  #takenOver = new Set<string>()
   /** The last reset, if nothing has been written since. After `full`, another full reset must keep the undo. */
   unchangedSince: 'full' | 'other' | undefined
 
@@ -82,6 +84,7 @@ export class Model {
   /** A start's baseline has only its seeds, without the data of earlier runs. */
   noteStart(startup: Startup): void {
     this.baseline = this.started(startup, { contents: emptyContents(), undo: [] }).contents
+    this.#takenOver = new Set()
     const filled = filledTopics(this.contents)
     this.reopened = seededOpenTopics(this.baseline).filter((name) => !filled.has(name))
     this.touch()
@@ -136,11 +139,12 @@ export class Model {
     const replaced = structuredClone(this.contents)
     clearFor(clone, replaced)
     addClone(replaced, clone, this.brokers)
-    return [{ contents: replaced, undo: this.#saved(this.state.undo) }, ...states]
+    return [{ contents: replaced, undo: this.#saved(replaced) }, ...states]
   }
 
-  /** Makes the contents after a seed or a clone the baseline. */
-  noteSeed(seed: PlainSeed | undefined): void {
+  /** Makes the contents after a seed or a clone the baseline. @param before the contents before it */
+  noteSeed(seed: PlainSeed | undefined, before: Contents): void {
+    this.#takenOver = this.#takenOver.union(valuesOf(before).difference(valuesOf(this.baseline)))
     this.baseline = imageOf(this.change(), [...this.reopened, ...(seed ? openTopicsOf(seed) : [])])
     this.reopened = seededOpenTopics(this.baseline)
   }
@@ -155,28 +159,52 @@ export class Model {
       ? withKeptTopics(this.contents, this.baseline)
       : structuredClone(this.baseline)
     const keepsUndo = this.unchangedSince === 'full' && !keepTopics
-    return { contents, undo: keepsUndo ? this.state.undo : this.#saved(this.state.undo) }
+    return { contents, undo: keepsUndo ? this.state.undo : this.#saved(contents) }
   }
 
   afterRestore(snapshot: Contents): State {
-    return { contents: fitted(snapshot, this.brokers), undo: this.#saved(this.state.undo) }
+    return { contents: fitted(snapshot, this.brokers), undo: this.#saved(snapshot) }
   }
 
   afterUndo(): State[] {
-    const undo = this.#saved([undefined])
     const images = this.state.undo.filter((image) => image !== undefined)
-    return images.map((image) => ({ contents: structuredClone(image), undo }))
+    return images.map((image) => ({
+      contents: structuredClone(image),
+      undo: this.#saved(image, [undefined]),
+    }))
   }
 
-  /** @param otherwise the undo of a broker that saves nothing, which it may do if a reset can restore the same records */
-  #saved(otherwise: State['undo']): State['undo'] {
+  /** Returns the possible undos after a replacement. It saves own records, and otherwise keeps an undo that has some. */
+  #saved(target: Contents, earlier = this.state.undo): State['undo'] {
     const image = imageOf(this.contents)
+    const elsewhere = valuesOf(this.baseline).difference(this.#takenOver).union(valuesOf(target))
+    const hasOwnRecords = (contents: Contents): boolean => !valuesOf(contents).isSubsetOf(elsewhere)
+    if (hasOwnRecords(image)) return [image]
     const isRedundant =
       this.unchangedSince !== undefined ||
       isDeepStrictEqual(summaryOf(image), summaryOf(imageOf(this.baseline)))
-    return isRedundant ? [image, ...otherwise] : [image]
+    const undos = earlier.flatMap((undo) => {
+      if (undo && hasOwnRecords(undo) && isPartOf(image, target)) return [undo]
+      // A broker cannot always tell that the seeds have a record.
+      return isRedundant || (undo && !isPartOf(undo, target)) ? [image, undo] : [image]
+    })
+    return [...new Set(undos)]
   }
 }
+
+function valuesOf({ topics }: Contents): Set<string> {
+  const entries = [...topics.values()].flatMap(({ partitions }) => partitions.flat())
+  return new Set(entries.filter(({ state }) => state === 'committed').map(({ value }) => value))
+}
+
+/** Tests whether each partition starts with the same records in the other contents. */
+const isPartOf = ({ topics }: Contents, other: Contents): boolean =>
+  [...topics].every(([name, { partitions }]) =>
+    partitions.every((entries, partition) => {
+      const others = imageOf(other).topics.get(name)?.partitions[partition]
+      return entries.every(({ value }, index) => others?.[index]?.value === value)
+    }),
+  )
 
 const isOpenSeed = ({ state, owner }: Entry): boolean => state === 'open' && owner === SEED
 

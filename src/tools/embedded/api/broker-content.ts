@@ -27,11 +27,12 @@ import {
 } from '../contents/fingerprint.ts'
 import { type InstallMode, install } from '../contents/install.ts'
 import type { CloneTarget } from '../contents/load-clone.ts'
+import { withoutCopiedPartitions } from '../contents/own-records.ts'
 import {
+  type Removal,
   type Replacement,
   replace,
   rollBackInterrupted,
-  type UndoState,
   unchangedError,
 } from '../contents/replace.ts'
 import { RestoreError } from '../contents/restore-error.ts'
@@ -44,7 +45,7 @@ import {
 } from '../contents/unfinished-load.ts'
 import type { RequestGate } from '../faults/request-gate.ts'
 import type { StrictProfile } from '../faults/strict/strict-profile.ts'
-import { EMPTY_IMAGE, groupIdsOf, type Image } from '../image/image.ts'
+import { EMPTY_IMAGE, groupIdsOf, type Image, type ImageTopic } from '../image/image.ts'
 import { type BrokerSnapshot, requireSnapshot, toSnapshot } from '../image/snapshot.ts'
 import type { MovableClocks } from '../nodes/broker-clock.ts'
 import { cancelRollback, contentDirectories } from '../nodes/content-files.ts'
@@ -85,6 +86,8 @@ export interface BrokerContentOptions {
   readonly isUsable: () => boolean
   /** Whether a test uses the broker, so that resets are frequent. */
   readonly isTested: () => boolean
+  /** False for a developer's broker. */
+  readonly isForTests: () => boolean
   /** Whether `memoryBytes` already limits the data. */
   readonly isInMemory: boolean
 }
@@ -104,11 +107,15 @@ interface SeedResult {
 }
 
 /** The content that a reset, restore or undo removed. */
-export interface RestoreResult {
+export interface RestoreResult extends Removal {
   /** Names of the removed topics. */
   readonly topics: readonly string[]
   readonly groups: readonly string[]
-  readonly undo: UndoState
+}
+
+export interface DataLossOptions {
+  /** Whether to remove own records that cannot be saved for an undo. */
+  readonly acceptDataLoss?: boolean
 }
 
 export interface ContentNames {
@@ -345,7 +352,7 @@ export class BrokerContent {
    * Restores the seeded state, or an empty one without seeds. Also clears the journal, and rewinds
    * a virtual clock.
    */
-  async reset(options: ResetOptions = {}): Promise<RestoreResult> {
+  async reset(options: ResetOptions & DataLossOptions = {}): Promise<RestoreResult> {
     await this.options.clocks.rewindTo(this.#baseline.timeMs)
     const replaced = await this.#restoreBaseline(options)
     this.options.journal.clear()
@@ -362,24 +369,49 @@ export class BrokerContent {
     return { topics: [...topics], groups: [...groups] }
   }
 
-  /** Lists the topics that have records which a reset would not restore. @throws RestoreError */
-  async topicsWithOwnRecords(): Promise<readonly string[]> {
+  /** Lists the topics whose own records a reset, or the restore of a snapshot, would remove. @throws RestoreError */
+  async topicsWithOwnRecords(snapshot?: BrokerSnapshot): Promise<readonly string[]> {
+    const operation = snapshot === undefined ? 'reset' : 'restore'
     try {
-      const { image } = await this.#baseline.contents(false)
-      const { findTopicsWithOwnRecords } = await import('../contents/own-records.ts')
-      return await findTopicsWithOwnRecords(await this.#capture(), image)
+      const image = snapshot ?? (await this.#baseline.contents(false)).image
+      const current = await this.#capture()
+      if (this.#isReproducible(operation, current, image)) return []
+      return await this.#findOwnRecords(operation, current.topics, image)
     } catch (error) {
-      throw unchangedError('reset', error)
+      throw unchangedError(operation, error)
     }
   }
 
-  async #restoreBaseline({ keepTopics = false }: ResetOptions): Promise<RestoreResult> {
+  #isReproducible(operation: Replacement['operation'], current: Image, image: Image): boolean {
+    const fingerprint = fingerprintOf(this.options.running(), current)
+    const isBaseline = fingerprint === this.#fingerprint
+    // A baseline with the records of clients is gone after a restart.
+    if (operation !== 'reset') return isBaseline && this.#baseline.seeds !== undefined
+    return isBaseline || resetFingerprint(fingerprint, image) === this.#afterReset
+  }
+
+  async #findOwnRecords(
+    operation: Replacement['operation'],
+    topics: readonly ImageTopic[],
+    image: Image,
+  ): Promise<readonly string[]> {
+    let own = await withoutCopiedPartitions(topics, image)
+    if (own.length > 0 && operation !== 'reset' && this.#baseline.seeds !== undefined) {
+      // A restore also works if the seeds can no longer be loaded.
+      const seeded = await this.#baseline.contents(false).catch(() => undefined)
+      if (seeded !== undefined) own = await withoutCopiedPartitions(own, seeded.image)
+    }
+    return own.map(({ name }) => name)
+  }
+
+  async #restoreBaseline(options: ResetOptions & DataLossOptions): Promise<RestoreResult> {
+    const { keepTopics = false } = options
     const replaced = await this.options.gate.closedDuring(async () => {
       const contents = await this.#baseline.contents(keepTopics).catch((error: unknown) => {
         throw unchangedError('reset', error)
       })
       if (keepTopics) await this.deleteDiscardedTopics()
-      return this.#installSeeded('reset', contents, keepTopics ? 'keep-topics' : 'replace')
+      return this.#installSeeded('reset', contents, keepTopics ? 'keep-topics' : 'replace', options)
     })
     this.#discardedTopics = []
     this.#dueReset = undefined
@@ -390,8 +422,9 @@ export class BrokerContent {
     operation: Replacement['operation'],
     { image, open }: SeededImage,
     mode: InstallMode,
+    options: DataLossOptions = {},
   ): Promise<RestoreResult> {
-    const replaced = await this.#replace(operation, image, mode)
+    const replaced = await this.#replace(operation, image, mode, options)
     this.#fingerprint =
       mode === 'replace' ? fingerprintOf(this.options.running(), image) : undefined
     this.#baseline = { ...this.#baseline, open }
@@ -415,14 +448,14 @@ export class BrokerContent {
    * undo can be undone.
    * @throws RestoreError
    */
-  undo(): Promise<RestoreResult> {
+  undo(options: DataLossOptions = {}): Promise<RestoreResult> {
     return this.options.gate.closedDuring(async () => {
       if (!this.isUndoEnabled) throw new RestoreError('NOTHING_TO_UNDO', UNDO_DISABLED)
       const saved = await this.#undo.saved().catch((cause: Error) => {
         throw new RestoreError('NOTHING_TO_UNDO', `Nothing to undo: ${cause.message}`, { cause })
       })
       if (saved === undefined) throw new RestoreError('NOTHING_TO_UNDO', NO_UNDO)
-      return this.#replace('undo', saved, 'replace')
+      return this.#replace('undo', saved, 'replace', options)
     })
   }
 
@@ -430,9 +463,9 @@ export class BrokerContent {
     return this.options.gate.closedDuring(async () => toSnapshot(await this.#capture()))
   }
 
-  async restore(snapshot: BrokerSnapshot): Promise<RestoreResult> {
+  async restore(snapshot: BrokerSnapshot, options: DataLossOptions = {}): Promise<RestoreResult> {
     return this.options.gate.closedDuring(async () =>
-      this.#replace('restore', await requireSnapshot(snapshot), 'replace'),
+      this.#replace('restore', await requireSnapshot(snapshot), 'replace', options),
     )
   }
 
@@ -440,19 +473,18 @@ export class BrokerContent {
     operation: Replacement['operation'],
     image: Image,
     mode: InstallMode,
+    { acceptDataLoss = false }: DataLossOptions,
   ): Promise<RestoreResult> {
-    const { running, topics, shareHistory, deliveryWatch } = this.options
+    const { running, topics, shareHistory, deliveryWatch, isForTests } = this.options
     const [topicsBefore, groupsBefore] = [topics(), await groupIds(running())]
-    const undo = await replace(this.#target(), {
+    const removal = await replace(this.#target(), {
       operation,
       image,
       mode,
       undo: this.isUndoEnabled ? this.#undo : undefined,
-      isBaseline: (current) => {
-        const fingerprint = fingerprintOf(running(), current)
-        if (fingerprint === this.#fingerprint) return true
-        return operation === 'reset' && resetFingerprint(fingerprint, image) === this.#afterReset
-      },
+      acceptsDataLoss: acceptDataLoss || (isForTests() && operation !== 'undo'),
+      isReproducible: (current) => this.#isReproducible(operation, current, image),
+      findOwnRecords: (removed) => this.#findOwnRecords(operation, removed, image),
       // A waiting fetch receives the restored records immediately.
       beforeChange: () => deliveryWatch.evidence.clear(mode === 'replace' ? topics() : []),
     })
@@ -464,7 +496,7 @@ export class BrokerContent {
     return {
       topics: topicsBefore.filter((name) => !topicsNow.has(name)),
       groups: groupsBefore.filter((groupId) => !groupsNow.has(groupId)),
-      undo,
+      ...removal,
     }
   }
 

@@ -1,55 +1,99 @@
-// Finds the records that a reset would not restore.
+// Finds the records that a reset, a restore or an undo would remove, and that exist nowhere else.
 
-import { yieldToEventLoop } from '../../../env/time/scheduler.ts'
-import { batchesOf, isControl, type LogRecord, recordsOf } from '../../../protocol/records/index.ts'
-import type { Image, ImagePartition } from '../image/image.ts'
+import { WorkBudget } from '../../../env/time/scheduler.ts'
+import {
+  baseOffset,
+  batchAt,
+  batchesOf,
+  HEADER_SIZE,
+  isControl,
+  type LogRecord,
+  recordsCount,
+  recordsOf,
+} from '../../../protocol/records/index.ts'
+import type { Image, ImagePartition, ImageTopic } from '../image/image.ts'
 
-/** The number of records that are compared before yielding to the event loop. */
+/** The number of records that are read before yielding to the event loop. */
 const RECORDS_PER_SLICE = 1000
 
-/** Lists the topics with a record whose key and value the baseline does not have at the same offset. */
-export async function findTopicsWithOwnRecords(current: Image, baseline: Image): Promise<string[]> {
-  const seeded = new Map(baseline.topics.map(({ name, partitions }) => [name, partitions]))
-  const names: string[] = []
-  for (const { name, partitions } of current.topics) {
-    for (const partition of partitions) {
-      const original = seeded.get(name)?.find((each) => each.partition === partition.partition)
-      if (!(await hasOwnRecords(partition, original))) continue
-      names.push(name)
-      break
+/** Returns the topics with only those partitions that have a record which the copy lacks. */
+export async function withoutCopiedPartitions(
+  topics: readonly ImageTopic[],
+  copy: Image,
+): Promise<ImageTopic[]> {
+  const copied = new Map(copy.topics.map(({ name, partitions }) => [name, partitions]))
+  const budget = new WorkBudget(RECORDS_PER_SLICE)
+  const remaining: ImageTopic[] = []
+  for (const topic of topics) {
+    const others = new Map(copied.get(topic.name)?.map((each) => [each.partition, each]))
+    const partitions: ImagePartition[] = []
+    for (const each of topic.partitions) {
+      const other = others.get(each.partition) ?? { ...each, slices: [] }
+      // Damaged records must not prevent a reset.
+      if (!(await isContained(each, other, budget).catch(() => false))) partitions.push(each)
+    }
+    if (partitions.length > 0) remaining.push({ ...topic, partitions })
+  }
+  return remaining
+}
+
+/** Tests whether a copy has all records in their order. Offsets and timestamps differ between two loads of a seed. */
+async function isContained(
+  partition: ImagePartition,
+  copy: ImagePartition,
+  budget: WorkBudget,
+): Promise<boolean> {
+  await using copies = readBatches(copy, budget)
+  /** The rest of the copy's current batch, in reverse order. */
+  let candidates: LogRecord[] = []
+  const skipPast = async (record: LogRecord): Promise<boolean> => {
+    for (;;) {
+      const index = candidates.findLastIndex((each) => isSame(each, record))
+      candidates.length = Math.max(index, 0)
+      if (index >= 0) return true
+      const { value: next } = await copies.next()
+      if (next === undefined) return false
+      candidates = retainedRecords(next, copy).reverse()
     }
   }
-  return names
-}
-
-async function hasOwnRecords(
-  current: ImagePartition,
-  baseline: ImagePartition | undefined,
-): Promise<boolean> {
-  if (current.logStartOffset >= current.endOffset) return false
-  if (baseline === undefined || current.endOffset > baseline.endOffset) return true
-  await using originals = readRecords(baseline)
-  for await (const { offset, key, value } of readRecords(current)) {
-    let { value: original } = await originals.next()
-    while (original && original.offset < offset) original = (await originals.next()).value
-    if (!original || original.offset !== offset) return true
-    if (!isSame(original.key, key) || !isSame(original.value, value)) return true
+  for await (const batch of readBatches(partition, budget)) {
+    if (candidates.length === 0) {
+      const { value: next } = await copies.next()
+      if (next === undefined) return false
+      const isWhole = baseOffset(next, 0) >= copy.logStartOffset
+      if (isWhole && next.subarray(HEADER_SIZE).equals(batch.subarray(HEADER_SIZE))) continue
+      candidates = retainedRecords(next, copy).reverse()
+    }
+    for (const record of retainedRecords(batch, partition)) {
+      if (!(await skipPast(record))) return false
+    }
   }
-  return false
+  return true
 }
 
-async function* readRecords({ slices }: ImagePartition): AsyncGenerator<LogRecord, undefined> {
-  let count = 0
+/** Reads the batches that have records. */
+async function* readBatches(
+  { slices }: ImagePartition,
+  budget: WorkBudget,
+): AsyncGenerator<Buffer, undefined> {
   for await (const slice of slices) {
     for (const at of batchesOf(slice)) {
-      if (isControl(slice, at)) continue
-      for (const record of recordsOf(slice, at)) {
-        if (++count % RECORDS_PER_SLICE === 0) await yieldToEventLoop()
-        yield record
-      }
+      await budget.spend(recordsCount(slice, at))
+      if (!isControl(slice, at) && recordsCount(slice, at) > 0) yield batchAt(slice, at)
     }
   }
 }
 
-const isSame = (a: Buffer | null, b: Buffer | null): boolean =>
+const retainedRecords = (batch: Buffer, { logStartOffset }: ImagePartition): LogRecord[] =>
+  [...recordsOf(batch, 0)].filter(({ offset }) => offset >= logStartOffset)
+
+const isSame = (a: LogRecord, b: LogRecord): boolean =>
+  hasSameBytes(a.key, b.key) &&
+  hasSameBytes(a.value, b.value) &&
+  a.headers.length === b.headers.length &&
+  a.headers.every(({ key, value }, index) => {
+    return key === b.headers[index]!.key && hasSameBytes(value, b.headers[index]!.value)
+  })
+
+const hasSameBytes = (a: Buffer | null, b: Buffer | null): boolean =>
   a === null || b === null ? a === b : a.equals(b)

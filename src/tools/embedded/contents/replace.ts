@@ -1,46 +1,58 @@
 // Replaces a broker's contents as one step. The previous contents are saved first, so that a failure can return to them.
 
-import type { Image } from '../image/image.ts'
+import { listed } from '../../../util/format.ts'
+import { SCHEMAS_TOPIC } from '../../schema-registry/model.ts'
+import type { Image, ImageTopic } from '../image/image.ts'
+import { DamagedImageError } from '../image/image-file.ts'
 import { capture, unlessOffline } from './capture.ts'
 import { type InstallMode, type InstallTarget, install } from './install.ts'
 import { RestoreError } from './restore-error.ts'
 import type { UndoStore } from './undo.ts'
 
-const NO_SPACE_FOR_UNDO =
-  'Cannot undo: the disk has too little space to save the current data, which would be lost. Free some space, or delete topics'
-
-/** `impossible` if the disk had no space, or a partition in memory was offline; `unneeded` if nothing was lost. */
+/** `impossible` if the disk had no space, or a partition in memory was offline; `unneeded` if no own records were removed. */
 export type UndoState = 'kept' | 'unneeded' | 'impossible'
 
+/** What has become of the previous contents. */
+export interface Removal {
+  readonly undo: UndoState
+  /** The topics that had records which neither the new contents nor the seeds have. */
+  readonly topicsWithOwnRecords: readonly string[]
+}
+
 export interface Replacement {
-  /** The verb for errors. An undo fails if it cannot save the current contents. */
+  /** The verb for errors. */
   readonly operation: 'reset' | 'restore' | 'undo' | 'seed'
   readonly image: Image
   readonly mode: InstallMode
   /** Undefined if the previous contents are not saved. */
   readonly undo: UndoStore | undefined
-  /** Tests whether a reset can recreate these contents. */
-  isBaseline(current: Image): boolean
+  /** Whether to remove own records that cannot be saved. */
+  readonly acceptsDataLoss: boolean
+  /** Tests whether these contents are known to be those of the image or of the seeds. */
+  isReproducible(current: Image): boolean
+  /** Names the topics with records that neither the image nor the seeds have. */
+  findOwnRecords(topics: readonly ImageTopic[]): Promise<readonly string[]>
   beforeChange(): void
 }
 
 /** @throws RestoreError, unless the broker fails during the change */
-export async function replace(target: InstallTarget, replacement: Replacement): Promise<UndoState> {
+export async function replace(target: InstallTarget, replacement: Replacement): Promise<Removal> {
   const { operation, image, mode, undo } = replacement
-  let state = undefined as UndoState | undefined
+  let removal = undefined as Removal | undefined
   try {
     await install(target, image, mode, async (bytes) => {
-      state = await saveCurrent(target, replacement, bytes)
+      removal = await saveCurrent(target, replacement, bytes)
       replacement.beforeChange()
     })
   } catch (error) {
-    if (state === undefined) throw unchangedError(operation, error)
+    if (removal === undefined) throw unchangedError(operation, error)
     if (await rollBack(target, undo)) throw unchangedError(operation, error)
     throw error
   }
-  if (state === 'unneeded') undo?.unstage()
-  if (state === 'kept' || operation === 'undo') undo?.settle()
-  return state!
+  if (removal!.undo === 'unneeded') undo?.unstage()
+  // If nothing was saved, the older undo must not be mistaken for the previous contents.
+  if (removal!.undo !== 'unneeded' || operation === 'undo') undo?.settle()
+  return removal!
 }
 
 export function unchangedError(operation: Replacement['operation'], cause: unknown): RestoreError {
@@ -49,26 +61,37 @@ export function unchangedError(operation: Replacement['operation'], cause: unkno
   return new RestoreError('CANNOT_RESTORE', message, { cause })
 }
 
+/** Stages the current contents for a rollback, and decides whether they become the undo. */
 async function saveCurrent(
   { running, topics, hold }: InstallTarget,
-  { operation, undo, isBaseline }: Replacement,
+  replacement: Replacement,
   reservedBytes: number,
-): Promise<UndoState> {
-  if (undo === undefined) return 'unneeded'
+): Promise<Removal> {
+  const { operation, mode, undo, acceptsDataLoss, findOwnRecords } = replacement
+  if (undo === undefined) return { undo: 'unneeded', topicsWithOwnRecords: [] }
   // A test can reset a cluster that it has broken. Stored data is not deleted without its copy.
-  const mayOmit = running.services.disk.isMemoryStore && operation !== 'undo'
+  const mayOmit = running.services.disk.isMemoryStore && acceptsDataLoss
   const current = await capture(running, topics(), hold).catch(mayOmit ? unlessOffline : undefined)
-  if (current === undefined) {
-    undo.settle()
-    return 'impossible'
-  }
+  if (current === undefined) return { undo: 'impossible', topicsWithOwnRecords: [] }
+  const isReproducible = replacement.isReproducible(current)
+  const removed = current.topics.filter(({ name }) => mode === 'replace' || name !== SCHEMAS_TOPIC)
+  const own = isReproducible ? [] : await findOwnRecords(removed)
+  const keepsUndo = isReproducible || (own.length === 0 && (await undoHasOwnRecords(replacement)))
   const isStaged = await undo.stage(current, reservedBytes)
-  if (isBaseline(current)) return 'unneeded'
-  if (isStaged) return 'kept'
-  if (operation === 'undo') throw new RestoreError('TOO_MUCH_TO_KEEP', NO_SPACE_FOR_UNDO)
-  // A full disk is a reason to reset. The older undo must not be mistaken for these contents.
-  undo.settle()
-  return 'impossible'
+  if (keepsUndo) return { undo: 'unneeded', topicsWithOwnRecords: own }
+  if (!isStaged && own.length > 0 && !acceptsDataLoss) {
+    throw new RestoreError(
+      'TOO_MUCH_TO_KEEP',
+      `Cannot ${operation}: the disk has too little space to save the records of ${listed(own)} for an undo. The data is unchanged. Free some space, or delete those topics. To continue without an undo, pass --accept-data-loss, or acceptDataLoss=true to the control API`,
+    )
+  }
+  return { undo: isStaged ? 'kept' : 'impossible', topicsWithOwnRecords: own }
+}
+
+/** Such an undo is worth more than the topics and offsets that running clients create after a reset. */
+async function undoHasOwnRecords({ undo, findOwnRecords }: Replacement): Promise<boolean> {
+  const saved = await undo?.saved().catch(() => undefined)
+  return saved !== undefined && (await findOwnRecords(saved.topics)).length > 0
 }
 
 /** @returns whether the previous contents are back */
@@ -94,7 +117,15 @@ export async function restorePending(target: InstallTarget, undo: UndoStore): Pr
 
 /** Returns to the contents before a replacement that an earlier run did not finish. @throws TypeError or KafkaError */
 export async function rollBackInterrupted(target: InstallTarget, undo: UndoStore): Promise<void> {
-  if (!(await restorePending(target, undo))) return
+  try {
+    if (!(await restorePending(target, undo))) return
+  } catch (cause) {
+    if (!(cause instanceof DamagedImageError)) throw cause
+    throw new TypeError(
+      `Cannot roll back an interrupted reset, restore or undo: ${cause.message}. To start with the data as it is, which can be incomplete, delete that file`,
+      { cause },
+    )
+  }
   target.running.services.logger.warn(
     { startup: true },
     'A reset, restore or undo was interrupted. The data is as it was before that command',

@@ -5,7 +5,7 @@ import { groupIds } from '../../admin/inspect/groups.ts'
 import { OPEN_STATES, transactionListing } from '../../admin/inspect/transactions.ts'
 import type { LocalBrokers } from '../../diagnostics/local-broker.ts'
 import type { Image, ImagePartition, ImageTopic } from '../image/image.ts'
-import { contentDirectories, LOADING_FILE } from '../nodes/content-files.ts'
+import { type ContentDirectory, contentDirectories, LOADING_FILE } from '../nodes/content-files.ts'
 import type { LoadedSeed } from '../seed/loaded-seed.ts'
 import { hasHadRecords } from '../seed/seed-tracker.ts'
 import { SEED_TRANSACTIONAL_ID } from '../seed/seed-transactions.ts'
@@ -107,11 +107,8 @@ async function whileRecorded<T>(
 /** Removes what a load of an earlier run has left. @throws KafkaError or DiskError */
 export async function removeUnfinishedLoad(target: InstallTarget, undo: UndoStore): Promise<void> {
   const { running } = target
-  const [content] = contentDirectories(running).flatMap(
-    ({ disk, path }) => disk.readFile(`${path}/${LOADING_FILE}`) ?? [],
-  )
-  if (content === undefined) return
-  const load = JSON.parse(content.toString()) as Load
+  const [load] = contentDirectories(running).flatMap((directory) => readLoad(directory) ?? [])
+  if (load === undefined) return
   await emptyTopics(target, load)
   const result = (await truncateTopics(target, load, undo))
     ? 'The loaded part was removed, so the same seed can be loaded again'
@@ -120,6 +117,22 @@ export async function removeUnfinishedLoad(target: InstallTarget, undo: UndoStor
   const names = listed([...load.topics, ...load.ends.map(([name]) => name)], MAX_NAMED_TOPICS)
   const message = `The last run did not finish loading ${names}. ${result}`
   running.services.logger.warn({ seed: true }, message)
+}
+
+/** @throws TypeError if the file is damaged */
+function readLoad({ disk, path }: ContentDirectory): Load | undefined {
+  const file = `${path}/${LOADING_FILE}`
+  const content = disk.readFile(file)
+  if (content === undefined) return undefined
+  try {
+    const { topics, ends, groups } = JSON.parse(content.toString()) as Load
+    return { topics: [...topics], ends: [...ends], groups: [...groups] }
+  } catch (cause) {
+    throw new TypeError(
+      `Cannot remove the records of an interrupted seed: ${file} is corrupt. To start with the data as it is, which can have a part of that seed, delete that file`,
+      { cause },
+    )
+  }
 }
 
 async function emptyTopics(target: InstallTarget, load: Load): Promise<void> {

@@ -12,7 +12,7 @@ import type { BrokerMetrics } from '../../diagnostics/metrics/broker-metrics.ts'
 import type { HttpError } from '../../http/http-error.ts'
 import type { TopicBindings } from '../../record-io/schemas/topic-binding.ts'
 import type { SchemaRegistry } from '../../schema-registry/registry.ts'
-import type { ContentNames, RestoreResult } from '../api/broker-content.ts'
+import type { ContentNames, DataLossOptions, RestoreResult } from '../api/broker-content.ts'
 import type { CommandRequests } from '../api/command-requests.ts'
 import type { IsolatedBrokers } from '../api/isolated-brokers.ts'
 import type { ProcessingWaits } from '../api/processing-waits.ts'
@@ -38,12 +38,12 @@ export interface ControlContext {
   readonly content: {
     seed(seed: LoadedSeed): Promise<readonly string[]>
     reset(
-      options: ResetOptions & { readonly checkFaults?: boolean },
+      options: ResetOptions & DataLossOptions & { readonly checkFaults?: boolean },
     ): Promise<RestoreResult & { readonly warnings: readonly string[] }>
     /** @throws RestoreError */
-    undo(): Promise<RestoreResult>
-    restore(snapshot: BrokerSnapshot): Promise<RestoreResult>
-    topicsWithOwnRecords(): Promise<readonly string[]>
+    undo(options: DataLossOptions): Promise<RestoreResult>
+    restore(snapshot: BrokerSnapshot, options: DataLossOptions): Promise<RestoreResult>
+    topicsWithOwnRecords(snapshot?: BrokerSnapshot): Promise<readonly string[]>
     baselineNames(): Promise<ContentNames>
   }
   /** False for a developer's broker. */

@@ -20,7 +20,7 @@ import { API_HEADER, API_VERSION, COMMAND_USER_AGENT, CONSOLE_PATH } from './end
 import { aclRoutes } from './routes/acls.ts'
 import { brokerRoutes } from './routes/broker.ts'
 import { clusterRoutes } from './routes/cluster.ts'
-import { contentRoutes, resetPreviewRoute } from './routes/contents.ts'
+import { contentRoutes, previewRoutes, SnapshotStore } from './routes/contents.ts'
 import { faultRoutes } from './routes/faults.ts'
 import { groupRoutes } from './routes/groups.ts'
 import { isolatedBrokerRoutes } from './routes/isolated-brokers.ts'
@@ -118,6 +118,7 @@ function failureOf(error: unknown): HttpError | undefined {
 /** Returns all routes, for dispatch and for the OpenAPI document. */
 export function controlRoutes(): readonly Route<ControlContext>[] {
   const changeLock = new Mutex()
+  const snapshots = new SnapshotStore()
   const routes = [
     ...brokerRoutes(changeLock),
     ...topicRoutes(),
@@ -127,7 +128,7 @@ export function controlRoutes(): readonly Route<ControlContext>[] {
     ...journalRoutes(),
     ...faultRoutes(),
     ...waitRoutes(),
-    ...contentRoutes(changeLock),
+    ...contentRoutes(changeLock, snapshots),
     ...testRoutes(changeLock),
     ...isolatedBrokerRoutes(),
     ...clusterRoutes(changeLock),
@@ -142,5 +143,5 @@ export function controlRoutes(): readonly Route<ControlContext>[] {
   })
   const all: readonly Route<ControlContext>[] = [...routes, description]
   // The requests of commands are no part of the documented API.
-  return [...all, ...kafkaRoutes(), resetPreviewRoute(changeLock)]
+  return [...all, ...kafkaRoutes(), ...previewRoutes(changeLock, snapshots)]
 }

@@ -235,12 +235,24 @@ export const Advance = object({
   ),
 })
 
-export const SnapshotModel = object({
+const removalFields = {
+  topicsWithOwnRecords: list(
+    text(),
+    'The topics that lost records which neither the new data nor the seeds have.',
+  ),
+  undo: oneOf(
+    ['kept', 'unneeded', 'impossible'],
+    'impossible: the disk was full, or a partition was offline; unneeded: no such records were removed, and nothing was saved.',
+  ),
+}
+const snapshotFields = {
   id: text(),
   topics: integer('Number of topics.'),
   groups: integer('Number of groups.'),
   bytes: integer('Total size of the records.'),
-})
+}
+export const SnapshotModel = object(snapshotFields)
+export const RestoredSnapshot = object({ ...snapshotFields, ...removalFields })
 export const Snapshots = object({ snapshots: list(SnapshotModel) })
 
 export const AdvertisedListeners = object({
@@ -273,10 +285,7 @@ export const ResetResult = object(
     done: flag(),
     topics: list(text(), 'The removed topics.'),
     groups: list(text(), 'The removed groups.'),
-    undo: oneOf(
-      ['kept', 'unneeded', 'impossible'],
-      'impossible: the disk was full, or a partition was offline; unneeded: nothing was lost.',
-    ),
+    ...removalFields,
   },
   warningFields,
 )

@@ -14,6 +14,9 @@ const MAGIC = Buffer.from('samsa-image-1\n')
 const TRAILER_BYTES = 8
 const CHUNK_BYTES = 1024 * 1024
 
+/** Thrown if the file of an image is damaged. Its message starts with the path. */
+export class DamagedImageError extends TypeError {}
+
 /** The place of a partition's batches in the file. */
 interface Extent {
   readonly position: number
@@ -68,7 +71,7 @@ const checksumOf = (bytes: Buffer): number => crc32c(bytes, 0, bytes.length, 0) 
 
 /** Reads the index. The image's slices read the rest. @throws TypeError or DiskError */
 export async function readImageFile(disk: Disk, path: string): Promise<Image> {
-  const damaged = (problem: string): TypeError => new TypeError(`${path} ${problem}`)
+  const damaged = (problem: string): TypeError => new DamagedImageError(`${path} ${problem}`)
   const read = (position: number, bytes: number): Buffer =>
     Buffer.concat([...readChunks(disk, path, position, bytes)])
   const { size } = disk.stat(path)!

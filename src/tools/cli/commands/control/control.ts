@@ -1,9 +1,11 @@
 import { listed } from '../../../../util/format.ts'
+import type { Removal } from '../../../embedded/contents/replace.ts'
 import { RESET_PREVIEW_PATH } from '../../../embedded/control/endpoint.ts'
 import type {
   ClockModel,
   Health,
   ResetResult,
+  RestoredSnapshot,
   SnapshotModel,
   Snapshots,
 } from '../../../embedded/control/models.ts'
@@ -11,7 +13,6 @@ import type { ResetPreview } from '../../../embedded/control/routes/contents.ts'
 import type { Of } from '../../../http/schema.ts'
 import { type CommandContext, type CommandForm, withOptions } from '../../context/command.ts'
 import { path } from '../../context/control-client.ts'
-import type { BrokerState } from '../../discovery/broker-record.ts'
 import { ownerOf } from '../../discovery/ownership.ts'
 import { changedFiles } from '../../discovery/project-changes.ts'
 import { parseDuration } from '../../parsing/values.ts'
@@ -76,6 +77,16 @@ export const brokerControlCommands: readonly CommandForm[] = [
 /** Maximum number of deleted topics or groups to list. */
 const MAX_LISTED = 10
 
+const DATA_LOSS_OPTIONS = {
+  yes: { short: 'y', help: 'Do not ask before deleting your own records' },
+  'accept-data-loss': {
+    help: 'Delete your own records even if the disk has no space to save them for an undo',
+  },
+} as const
+
+const dataLossQuery = (call: { has(name: 'accept-data-loss'): boolean }): string =>
+  call.has('accept-data-loss') ? '?acceptDataLoss=true' : ''
+
 export const testDataCommands: readonly CommandForm[] = [
   seedCommand,
   withOptions({
@@ -83,10 +94,11 @@ export const testDataCommands: readonly CommandForm[] = [
     help: 'Restore the seeded state, stop all faults and clear the journal. On a terminal, it asks before it deletes your own records',
     options: {
       undo: { help: 'Undo the last reset or snapshot restore' },
-      yes: { short: 'y', help: 'Do not ask before deleting records that are not in the seed' },
+      ...DATA_LOSS_OPTIONS,
     },
     run: async (call) => {
-      if (call.has('undo')) return resetOutput('undone', await call.api.post('/reset/undo'))
+      const query = dataLossQuery(call)
+      if (call.has('undo')) return resetOutput('undone', await call.api.post(`/reset/undo${query}`))
       const { broker } = await call.api.locate()
       const changed = broker?.project ? changedFiles(broker.project) : []
       if (changed.length > 0) {
@@ -94,8 +106,8 @@ export const testDataCommands: readonly CommandForm[] = [
           `warning: ${listed(changed)} changed, but the reset restores the seed with which the broker started. To load the current one, run samsa up, and reset again`,
         )
       }
-      if (!call.has('yes')) await requireConsent(call, broker)
-      return resetOutput('reset', await call.api.post('/reset'))
+      if (!call.has('yes')) await requireConsent(call, 'reset', RESET_PREVIEW_PATH)
+      return resetOutput('reset', await call.api.post(`/reset${query}`))
     },
   }),
   {
@@ -108,15 +120,21 @@ export const testDataCommands: readonly CommandForm[] = [
     help: 'List snapshots',
     run: async ({ api }) => snapshotsOutput(await api.get('/snapshots')),
   },
-  {
+  withOptions({
     words: 'snapshot restore',
     args: ['ID'],
-    help: 'Restore a snapshot',
-    run: async ({ api, args: [id] }) => ({
-      json: await api.post(path`/snapshots/${id!}/restore`),
-      lines: [`restored snapshot ${cell(id)}`],
-    }),
-  },
+    help: 'Restore a snapshot. On a terminal, it asks before it deletes your own records',
+    options: DATA_LOSS_OPTIONS,
+    run: async (call) => {
+      const id = call.args[0]!
+      const snapshot = path`/snapshots/${id}`
+      if (!call.has('yes')) await requireConsent(call, 'restore', `${snapshot}/preview`)
+      const json = await call.api.post<Of<typeof RestoredSnapshot>>(
+        `${snapshot}/restore${dataLossQuery(call)}`,
+      )
+      return { json, lines: [`restored snapshot ${cell(id)}`, ...removalLines(json)] }
+    },
+  }),
   {
     words: 'snapshot delete',
     args: ['ID'],
@@ -128,19 +146,22 @@ export const testDataCommands: readonly CommandForm[] = [
   },
 ]
 
-/** @throws Error if a reset would delete a developer's records, and the user at the terminal declines */
+/** @throws Error if the operation would delete a developer's records, and the user at the terminal declines */
 async function requireConsent(
   { api, confirm }: CommandContext,
-  broker: BrokerState | undefined,
+  operation: 'reset' | 'restore',
+  previewPath: string,
 ): Promise<void> {
   if (confirm === undefined) return
-  const { topics } = await api.get<ResetPreview>(RESET_PREVIEW_PATH)
+  const { topics } = await api.get<Pick<ResetPreview, 'topics'>>(previewPath)
   if (topics.length === 0) return
+  const { broker } = await api.locate()
   const owner = broker && ownerOf(broker)
-  const subject = owner ? `A reset of ${owner.text}` : 'A reset'
-  const question = `${subject} deletes the records of ${abbreviate(topics)} that are not in the seed. Continue?`
+  const subject = owner ? `A ${operation} of ${owner.text}` : `A ${operation}`
+  const source = operation === 'reset' ? 'seed' : 'snapshot'
+  const question = `${subject} deletes the records of ${abbreviate(topics)} that are not in the ${source}. Continue?`
   if (!(await confirm(question)))
-    throw new Error('the reset was cancelled, and nothing was changed')
+    throw new Error(`the ${operation} was cancelled, and nothing was changed`)
 }
 
 export function healthOutput(json: Of<typeof Health>) {
@@ -156,16 +177,23 @@ const clockOutput = (json: Of<typeof ClockModel>) => ({
 
 /** Reports what a reset deleted and whether it can be undone. */
 function resetOutput(done: string, json: Of<typeof ResetResult>) {
-  const { topics = [], groups = [], undo } = json
+  const { topics = [], groups = [] } = json
   const lines = [done]
   if (topics.length > 0) lines.push(`deleted topics: ${abbreviate(topics)}`)
   if (groups.length > 0) lines.push(`deleted groups: ${abbreviate(groups)}`)
+  return { json, lines: [...lines, ...removalLines(json)] }
+}
+
+function removalLines({ topicsWithOwnRecords = [], undo }: Partial<Removal>): string[] {
+  const lines: string[] = []
+  if (topicsWithOwnRecords.length > 0)
+    lines.push(`deleted records of: ${abbreviate(topicsWithOwnRecords)}`)
   if (undo === 'kept') lines.push('run samsa reset --undo to restore the previous state')
   if (undo === 'impossible')
     lines.push(
       'the previous state was not kept for --undo: the disk was full, or a partition was offline',
     )
-  return { json, lines }
+  return lines
 }
 
 const abbreviate = (names: readonly string[]): string => {

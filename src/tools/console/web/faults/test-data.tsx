@@ -81,8 +81,7 @@ function ResetEffect() {
       {kept.length === 0
         ? 'All topics, records, groups and transactions are deleted.'
         : `The data returns to its seeded state, with ${kept.join(' and ')}. All other topics, groups, records and offsets are deleted.`}{' '}
-      Faults are stopped, and clients stay connected. You can undo the reset, unless the disk is
-      full or a partition is offline.
+      Faults are stopped, and clients stay connected. You can undo the reset.
     </>
   )
 }

@@ -13,7 +13,14 @@ import { SeedModel } from '../../seed/seed-model.ts'
 import { memoryStorage } from '../../seed/seed-storage.ts'
 import type { ControlContext } from '../context.ts'
 import { RESET_PREVIEW_PATH } from '../endpoint.ts'
-import { ResetResult, Seeded, SnapshotModel, Snapshots, warningsModel } from '../models.ts'
+import {
+  ResetResult,
+  RestoredSnapshot,
+  Seeded,
+  SnapshotModel,
+  Snapshots,
+  warningsModel,
+} from '../models.ts'
 import { seedUploadRoutes } from './seed-uploads.ts'
 
 const MEDIA_TYPES: Readonly<Record<string, SeedFormat>> = {
@@ -37,12 +44,19 @@ const SCHEMAS: Readonly<Record<SeedFormat, JsonSchema>> = {
 const MAX_SNAPSHOTS = 100
 const MAX_SNAPSHOT_BYTES = 256 * 1024 * 1024
 
+const acceptDataLoss = flag(
+  "Delete a developer's records even if the disk has no space to save them for an undo.",
+)
+
 /** Routes for seeds, resets and snapshots. */
-export const contentRoutes = (changeLock: Mutex): readonly Route<ControlContext>[] => [
+export const contentRoutes = (
+  changeLock: Mutex,
+  snapshots: SnapshotStore,
+): readonly Route<ControlContext>[] => [
   seedRoute(changeLock),
   ...seedUploadRoutes(changeLock),
   ...resetRoutes(changeLock),
-  ...snapshotRoutes(new SnapshotStore(), changeLock),
+  ...snapshotRoutes(snapshots, changeLock),
 ]
 
 const seedRoute = (changeLock: Mutex): Route<ControlContext> =>
@@ -80,6 +94,7 @@ const resetRoutes = (changeLock: Mutex): readonly Route<ControlContext>[] => [
         'Keep topics and running consumers; delete records and groups without members.',
       ),
       restartBrokers: flag('Also start the brokers that are stopped or killed.'),
+      acceptDataLoss,
       checkFaults: flag(
         'Fail after the reset if it removed a fault that never fired (default: true in a test scope).',
       ),
@@ -95,8 +110,10 @@ const resetRoutes = (changeLock: Mutex): readonly Route<ControlContext>[] => [
     path: '/reset/undo',
     operationId: 'undoReset',
     summary: 'Undo the last reset, snapshot restore or undo',
+    query: { acceptDataLoss },
     responseSchema: ResetResult,
-    handle: async ({ context: { content } }) => gone(await changeLock.run(() => content.undo())),
+    handle: async ({ context: { content }, query }) =>
+      gone(await changeLock.run(() => content.undo(query))),
   }),
 ]
 
@@ -108,7 +125,10 @@ export interface ResetPreview {
   readonly restored: ContentNames
 }
 
-export const resetPreviewRoute = (changeLock: Mutex): Route<ControlContext> =>
+export const previewRoutes = (
+  changeLock: Mutex,
+  snapshots: SnapshotStore,
+): readonly Route<ControlContext>[] => [
   route({
     method: 'GET',
     path: RESET_PREVIEW_PATH,
@@ -116,7 +136,20 @@ export const resetPreviewRoute = (changeLock: Mutex): Route<ControlContext> =>
       topics: isForTests ? [] : await changeLock.run(() => content.topicsWithOwnRecords()),
       restored: await changeLock.run(() => content.baselineNames()),
     }),
-  })
+  }),
+  route({
+    method: 'GET',
+    path: '/snapshots/{id}/preview',
+    handle: async ({
+      context: { content, isForTests },
+      params,
+    }): Promise<Pick<ResetPreview, 'topics'>> => {
+      const snapshot = snapshots.get(params.id!)
+      if (isForTests) return { topics: [] }
+      return { topics: await changeLock.run(() => content.topicsWithOwnRecords(snapshot)) }
+    },
+  }),
+]
 
 const gone = (replaced: RestoreResult) => ({ done: true, ...replaced })
 
@@ -148,11 +181,14 @@ const snapshotRoutes = (
     path: '/snapshots/{id}/restore',
     operationId: 'restoreSnapshot',
     summary: 'Restore a snapshot',
-    responseSchema: SnapshotModel,
-    handle: async ({ context: { content }, params }) => {
+    query: { acceptDataLoss },
+    responseSchema: RestoredSnapshot,
+    handle: async ({ context: { content }, params, query }) => {
       const snapshot = snapshots.get(params.id!)
-      await changeLock.run(() => content.restore(snapshot))
-      return snapshotModel(params.id!, snapshot)
+      const { undo, topicsWithOwnRecords } = await changeLock.run(() =>
+        content.restore(snapshot, query),
+      )
+      return { ...snapshotModel(params.id!, snapshot), undo, topicsWithOwnRecords }
     },
   }),
   route({
@@ -169,7 +205,7 @@ const snapshotRoutes = (
 ]
 
 /** Stores snapshots by id. */
-class SnapshotStore {
+export class SnapshotStore {
   readonly #snapshots = new Map<string, BrokerSnapshot>()
   #lastId = 0
 

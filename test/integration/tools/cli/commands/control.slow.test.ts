@@ -203,13 +203,16 @@ t.test('commands manage seeds, resets and snapshots', async (t) => {
   t.match(await commands.run('snapshot'), /^SNAPSHOT .*\n1 +3 +0 +\d+$/)
   await commands.run('topics', 'create', 'other')
   const undoHint = 'run samsa reset --undo to restore the previous state'
-  t.equal(await commands.run('reset'), `reset\ndeleted topics: other\n${undoHint}`)
+  t.equal(
+    await commands.run('reset'),
+    `reset\ndeleted topics: other\ndeleted records of: orders\n${undoHint}`,
+  )
   t.strictSame(await values('orders'), ['seeded'])
   t.equal(await commands.run('reset'), 'reset')
   t.equal(await commands.run('reset', '--undo'), 'undone')
   t.strictSame(await values('orders'), ['seeded', 'later'])
   await t.rejects(commands.run('reset', '--undo'), { message: /Nothing to undo/ })
-  t.equal(await commands.run('snapshot', 'restore', '1'), 'restored snapshot 1')
+  t.equal(await commands.run('snapshot', 'restore', '1'), `restored snapshot 1\n${undoHint}`)
   t.strictSame(await values('orders'), ['seeded', 'later'])
   await commands.run('snapshot', 'delete', '1')
   t.strictSame(await commands.json('snapshot', 'list'), { snapshots: [] })

@@ -99,6 +99,7 @@ t.test('a reset does not report the topics and groups of the seed as deleted', a
     topics: ['other'],
     groups: [],
     undo: 'kept',
+    topicsWithOwnRecords: ['orders', 'other'],
   })
 })
 

@@ -361,3 +361,27 @@ t.test('a damaged undo file changes nothing', async (t) => {
   rmSync(path)
   await t.rejects(broker.undoReset(), /Nothing to undo/)
 })
+
+t.test('a start names a damaged file of an unfinished change, and works without it', async (t) => {
+  const directory = temporaryDirectory(t)
+  const first = await startBroker({ directory })
+  await first.topic('a').produce('undone')
+  await first.reset()
+  await first.topic('a').produce('mine')
+  await first.close()
+  const undo = readFileSync(join(directory, 'samsa-undo'))
+  const damages = [
+    ['samsa-loading', ''],
+    ['samsa-loading', 'null'],
+    ['samsa-loading', '{"topics":[],"groups":[]}'],
+    ['samsa-undo.pending', 'junk'],
+    ['samsa-undo.pending', Buffer.from(undo).fill(undo[40]! ^ 1, 40, 41)],
+  ] as const
+  for (const [name, content] of damages) {
+    writeFileSync(join(directory, name), content)
+    const message = new RegExp(`${name} (is corrupt|does not match).* delete that file`)
+    await t.rejects(startBroker({ directory }), { message })
+    rmSync(join(directory, name))
+  }
+  t.strictSame(await valuesOf(await start(t, { directory }), 'a'), ['mine'])
+})
