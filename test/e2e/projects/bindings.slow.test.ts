@@ -17,6 +17,13 @@ const FILES = {
 }
 const SILENT = { exitCode: 0, stderr: '' }
 
+const avroRecord = (...names: string[]): string =>
+  JSON.stringify({
+    type: 'record',
+    name: 'R',
+    fields: names.map((name) => ({ name, type: 'int' })),
+  })
+
 t.test("commands use the schemas of the project's broker, and of its later seeds", async (t) => {
   await using machine = new Machine(t, FILES)
   const run = (line: string) => machine.run('a/src', line)
@@ -63,4 +70,42 @@ t.test('commands for another cluster use the schemas of the project file', async
     exitCode: 0,
     stderr: /warning: cannot read the schemas/,
   })
+})
+
+t.test("another cluster's subject or data overrules the project's schema file", async (t) => {
+  await using machine = new Machine(t, {
+    [`a/${FILE}`]: 'seed: [seeds/topics.yaml]',
+    'a/seeds/topics.yaml': `topics: { ${['orders', 'json', 'same'].map((name) => `${name}: { valueSchema: { file: ../id.avsc } }`)} }`,
+    'a/id.avsc': avroRecord('id'),
+    'a/src/rows.jsonl': '{"id":2,"count":3}\n',
+  })
+  const value = { id: 1, count: 7 }
+  const topics = {
+    orders: { records: [{ value }] },
+    json: { records: [{ value }] },
+    same: { records: [{ value: Buffer.of(2) }] },
+  }
+  const schemas = { 'orders-value': { versions: [{ schema: avroRecord('id', 'count') }] } }
+  await using other = await startBroker({ seed: { schemas, topics } })
+  const run = (line: string) =>
+    machine.run('a/src', `${line} --bootstrap ${other.bootstrapServers}`)
+  const hasSubject = /id.avsc .* this cluster has the subject orders-value/
+  const hasOtherData = /id.avsc .* a recent value on this cluster does not match/
+  const refused = await run('produce orders {"id":2}')
+  t.match(refused, { exitCode: 1, stderr: hasSubject })
+  t.match(await run('import json rows.jsonl'), { exitCode: 1, stderr: hasOtherData })
+  t.match(await run('resend same --to json'), { exitCode: 1, stderr: hasOtherData })
+  t.match(await run('consume orders -e'), { stdout: '{"id":1,"count":7}\n', stderr: hasSubject })
+  t.match(await run('consume json -e'), { stdout: '{"id":1,"count":7}\n', stderr: hasOtherData })
+  t.match(await run('produce same {"id":2}'), SILENT)
+
+  const [withSubject, withFile] = refused.stderr.match(/--value-\w+ \S+/g)!
+  t.match(await run(`produce orders --file rows.jsonl ${withSubject}`), SILENT)
+  t.match(await run(`produce orders {"id":2} ${withFile}`), SILENT)
+  const records = await other.topic('orders').records()
+  t.strictSame(
+    records.map(({ valueBytes }) => valueBytes!.toString('hex')),
+    ['0000000001020e', '00000000010406', '04'],
+  )
+  t.equal(await other.topic('json').count(), 1)
 })

@@ -358,7 +358,7 @@ t.test('a late copy of old records is reported if their producer has expired', (
   }),
 )
 
-t.test('a resume asks nothing if every response has arrived', (t) =>
+t.test('if every response has arrived, a resume asks only whether its token has been used', (t) =>
   CommandCluster.run(1, async (cluster) => {
     const write = await WRITERS.produce!(cluster, values(8000))
     const topic = await createTopic(cluster, 1)
@@ -369,10 +369,11 @@ t.test('a resume asks nothing if every response has arrived', (t) =>
       return api === 'Produce' && ++count === 3 ? refuse(exchange, 'POLICY_VIOLATION') : undefined
     })
     const token = adviceOf(await write())!
-    t.match(token, /^1800\+[\w-]{6}:[0-9a-f]+$/)
+    t.match(token, /^p\d+::1800\+[\w-]{6}:[0-9a-f]+$/)
+    t.notOk(apis.includes('DescribeProducers'))
     await write(`--resume=${token}`)
     t.strictSame(await stored(topic), values(8000))
-    t.notOk(apis.includes('DescribeProducers'))
+    t.equal(apis.filter((api) => api === 'DescribeProducers').length, 1)
   }),
 )
 

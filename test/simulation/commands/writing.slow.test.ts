@@ -17,17 +17,26 @@ async function createTopic(cluster: CommandCluster, name: string): Promise<Model
 }
 
 /** Removes the parts that a token of 0.6.0 lacks. */
-const asReleased = (token: string): string => token.replace(/:[\w-]{6},/, ',').split('+')[0]!
+const asReleased = (token: string): string =>
+  token
+    .replace(/^p\d+::/, '')
+    .replace(/:[\w-]{6},/, ',')
+    .split('+')[0]!
 
 const run = (cluster: CommandCluster, line: string) => samsa(cluster, line.split(' '), ROWS)
 
-/** Rejects a command's second batch, and returns the resume token. */
+/** Rejects a command's requests after the first, and returns the resume token. */
 async function failMidway(cluster: CommandCluster, line: string): Promise<string> {
   let count = 0
+  let isRunning = true
   cluster.hooks.add((api, exchange) =>
-    api === 'Produce' && ++count === 2 ? refuse(exchange, 'POLICY_VIOLATION') : undefined,
+    isRunning && api === 'Produce' && ++count > 1
+      ? refuse(exchange, 'POLICY_VIOLATION')
+      : undefined,
   )
-  return /--resume (\S+)/.exec((await run(cluster, line)).stderr)![1]!
+  const { stderr } = await run(cluster, line)
+  isRunning = false
+  return /--resume (\S+)/.exec(stderr)![1]!
 }
 
 t.test('an import is not resumed with other keys, and accepts a token of 0.6.0', (t) =>
@@ -96,6 +105,64 @@ t.test('Ctrl-C does not wait for a batch without a response', (t) =>
   }),
 )
 
+t.test('Ctrl-C before the first record reports that nothing was written', (t) =>
+  CommandCluster.run(1, async (cluster) => {
+    await (await createTopic(cluster, 's')).append(0, 30)
+    const topic = await createTopic(cluster, 't')
+    for (const [line, stalled] of [
+      ['import t -', 'DescribeConfigs'],
+      ['import new -', 'CreateTopics'],
+      ['import t -', 'InitProducerId'],
+      ['resend s --to t', 'Fetch'],
+    ] as const) {
+      const process = new CommandProcess(cluster, line.split(' '), {}, ROWS)
+      cluster.hooks.add((api) => {
+        if (api !== stalled || process.exitCode !== undefined) return undefined
+        process.interrupt()
+        return new Promise(() => {})
+      })
+      await process.exited
+      t.match(process, { exitCode: 130, stderr: /interrupted; no record was written/ }, stalled)
+    }
+    t.strictSame(await topic.log(), [])
+  }),
+)
+
+t.test('a token is refused once a later attempt has written with it', (t) =>
+  CommandCluster.run(1, async (cluster) => {
+    await (await createTopic(cluster, 's')).append(0, 30)
+    const topic = await createTopic(cluster, 't')
+    const outdated = { exitCode: 1, stderr: /token is outdated/ }
+    let count = 0
+    // The second round has the same failures, and must not be taken for the first.
+    for (const line of [1, 2].flatMap(() => ['import t -', 'produce t', 'resend s --to t'])) {
+      const first = `${line} --resume ${await failMidway(cluster, line)}`
+      const second = `${line} --resume ${await failMidway(cluster, first)}`
+      t.match(await run(cluster, first), outdated, line)
+      t.match(await run(cluster, second), { exitCode: 0 }, line)
+      t.match(await run(cluster, second), outdated, line)
+      count += 30
+      t.equal((await topic.log()).length, count, line)
+    }
+  }),
+)
+
+t.test('a token stays valid if an attempt has written nothing with it', (t) =>
+  CommandCluster.run(1, async (cluster) => {
+    const topic = await createTopic(cluster, 't')
+    const line = `import t - --resume ${await failMidway(cluster, 'import t -')}`
+    let isRefused = true
+    cluster.hooks.add((api, exchange) =>
+      api === 'Produce' && isRefused ? refuse(exchange, 'POLICY_VIOLATION') : undefined,
+    )
+    t.match(await run(cluster, line), { exitCode: 1, stderr: /POLICY_VIOLATION/ })
+    isRefused = false
+    await topic.append(0, 5)
+    t.match(await run(cluster, line), { exitCode: 0 })
+    t.equal((await topic.log()).length, 35)
+  }),
+)
+
 t.test('produce rejects a token that does not fit', (t) =>
   CommandCluster.run(1, async (cluster) => {
     t.match(await run(cluster, 'produce t --resume 1.x'), { exitCode: 2, stderr: /is invalid/ })
@@ -111,7 +178,7 @@ t.test('a token is refused for a recreated target', (t) =>
       const token = await failMidway(cluster, line)
       await topic.recreate()
       const { stderr } = await run(cluster, `${line} --resume ${token}`)
-      t.match(stderr, /belongs to an earlier topic t/, line)
+      t.match(stderr, /belongs to an earlier topic t.* can still have the written records/, line)
     }
   }),
 )

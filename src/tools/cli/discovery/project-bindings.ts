@@ -20,7 +20,8 @@ export async function projectBindings(): Promise<TopicBindings> {
     const mayBind = (path: string) => MAY_BIND.test(disk.readFile(path)?.toString() ?? '')
     if (![file, overridePathOf(file)!].some(mayBind)) return new Map()
     const { readProjectBindings } = await import('../../embedded/project/project-bindings.ts')
-    return await readProjectBindings(relative('', file))
+    const bindings = await readProjectBindings(relative('', file))
+    return new Map([...bindings].map(([topic, each]) => [topic, { ...each, isAssumed: true }]))
   } catch (cause) {
     const message = `cannot read the schemas of the project's topics: ${(cause as Error).message}`
     throw new ProjectBindingsError(message, { cause })

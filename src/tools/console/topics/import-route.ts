@@ -47,6 +47,7 @@ import {
 import { describeTarget, RecordImport } from '../../record-io/write/record-import.ts'
 import type { ProducedBatch } from '../../record-io/write/topic-writer.ts'
 import { settleToken } from '../../record-io/write/unconfirmed-rows.ts'
+import { requireUnusedToken } from '../../record-io/write/used-token.ts'
 import type { SerializerAdvice } from '../../record-io/write/validation-advice.ts'
 import { RegistryError } from '../../schema-registry/registry-error.ts'
 import type { ConsoleContext } from '../context.ts'
@@ -221,6 +222,7 @@ async function importSerializers(
       resolver: resolverOf(context, topic, { key: unnamed, value }),
       formats: registry.formats,
       open: (schema) => schemaSerializer(registry, registry.formats, schema),
+      skip: 'select Skip schemas',
       refuse: (problem, part, schema) => {
         const serialize =
           part === 'value' && !isFileSchema(schema)
@@ -291,6 +293,7 @@ async function importRecords(
   const adviser = new ResumeAdviser(firstLine === undefined ? '' : `${firstLine}@`)
   const { advise } = adviser
   const progress = input.progress(topics, resume && (await settleToken(brokers, resume, advise)))
+  await requireUnusedToken(brokers, resume, topics)
   const produced: ProducedBatch[] = []
   if (!dryRun) {
     const sending = write.begin()

@@ -311,6 +311,7 @@ const resendRoute = (writes: RunningWrites): Route<ConsoleContext> =>
         )
         await query.checkFilter()
         query.mismatches.requireFields()
+        query.mismatches.requireSymbols()
         const warnings = [...preview.warnings, ...query.mismatches.notices]
         if (confirm === undefined) return { ...preview, warnings, topicId: currentId }
         return await resendConfirmed(context, records, confirm, writes.get(writeId))

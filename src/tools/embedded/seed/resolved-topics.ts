@@ -8,7 +8,7 @@ import {
   type TopicBindings,
   type TopicSchema,
 } from '../../record-io/schemas/topic-binding.ts'
-import { hasSubject, keepsOwnEncoding } from '../../record-io/schemas/topic-schemas.ts'
+import { hasSubject } from '../../record-io/schemas/topic-schemas.ts'
 import type { SchemaRegistry } from '../../schema-registry/registry.ts'
 import type { LoadedSeed } from './loaded-seed.ts'
 import type { TopicSeed } from './seed.ts'
@@ -65,22 +65,20 @@ export async function resolveTopic(
     const own = topic?.[`${part}Schema`]
     // The serializer of a subject recognizes stored bytes by their schema id.
     if (schema === undefined || rows === undefined || subjectOf(own) !== undefined) return schema
-    if (!(await keepsOwnEncoding(rows, part, resolver))) return schema
-    const problem = await plainDataIn(rows, part, resolver, context)
-    if (problem === undefined) return undefined
-    if (own !== undefined) return schema
-    const advice = `To serialize the ${part}s, set ${part}Schema beside the file in a seed. To keep their bytes, set it to null`
-    throw errorAt(`topics.${name}`, `${problem}. ${advice}`)
+    const { AS_TEXT_ADVICE, inputEncoding } = await import(
+      '../../record-io/schemas/input-encoding.ts'
+    )
+    const formats = async () => (await context.registry()).formats
+    const encoding = await inputEncoding(rows, part, resolver, formats)
+    if (encoding.kind === 'ambiguous') {
+      const advice = `To keep their bytes, set ${part}Schema to null beside the file in a seed. ${AS_TEXT_ADVICE}`
+      throw errorAt(`topics.${name}`, `${encoding.problem}. ${advice}`)
+    }
+    if (encoding.kind === 'plain' && own === undefined) {
+      const advice = `To serialize the ${part}s, set ${part}Schema beside the file in a seed. To keep their bytes, set it to null`
+      throw errorAt(`topics.${name}`, `${encoding.problem}. ${advice}`)
+    }
+    return encoding.kind === 'stored' ? undefined : schema
   }
   return { ...topic, keySchema: await schemaOf('key'), valueSchema: await schemaOf('value') }
-}
-
-async function plainDataIn(
-  rows: RecordSource,
-  part: Part,
-  resolver: SchemaResolver,
-  { registry }: ResolutionContext,
-): Promise<string | undefined> {
-  const { findPlainData, recordsIn } = await import('../../record-io/schemas/plain-data.ts')
-  return findPlainData(recordsIn(rows), part, resolver, async () => (await registry()).formats)
 }

@@ -1,14 +1,20 @@
 import { requireHeapForJson } from '../../../env/process/json-memory.ts'
 import { compileRe2 } from '../../../protocol/java/re2.ts'
 import type { LogRecord } from '../../../protocol/records/index.ts'
-import { excerpt } from '../../../util/format.ts'
+import { excerpt, listed } from '../../../util/format.ts'
 import { type Json, JsonError, JsonNumber, parseJson, printJson } from '../../../util/json.ts'
 import { JsonScanner } from '../../../util/json-scanner.ts'
 import type { DecodedText } from '../../schema-registry/decoding/data-job.ts'
-import { parseTypedJson, type ValueTypes } from '../../schema-registry/decoding/typed-json.ts'
+import {
+  type EnumSymbols,
+  EnumValue,
+  parseTypedJson,
+  type ValueTypes,
+} from '../../schema-registry/decoding/typed-json.ts'
 import { jsonPath, splitPath } from '../json/json-path.ts'
 import { Operand, textOf } from '../values/operand.ts'
 import { binaryId } from './display-bytes.ts'
+import { withReadableTimes } from './readable-times.ts'
 import { type FormText, isBinaryForm, textsOf, unquoted } from './record-texts.ts'
 
 /**
@@ -75,6 +81,9 @@ export type RecordFilter = (record: RecordData, decoded?: DecodedParts) => boole
 type Test = (text: string) => boolean
 
 const MAX_SHOWN = 60
+const MAX_SYMBOLS = 50
+/** Two fields of a date or a time. Those of a UUID are longer. */
+const TIME_FRAGMENT = /(?<![\da-f])(\d{4}|\d\d)[-:]\d\d(?![\da-f])/i
 /** Whether each comparison operator holds for an order. */
 export const HOLDS: Partial<Record<Operator, (order: number) => boolean>> = {
   is: (order) => order === 0,
@@ -93,6 +102,8 @@ export class TypeMismatches {
   readonly #compared = new Set<Condition>()
   /** Whether any tested record had the field, by path. */
   readonly #fields = new Map<string, boolean>()
+  /** The symbols of the enums that lack a condition's operand, with the last of those enums. */
+  readonly #enums = new Map<Condition, { last?: EnumSymbols; readonly symbols: Set<string> }>()
 
   addLookup(path: string, isFound: boolean): void {
     if (!this.#fields.get(path)) this.#fields.set(path, isFound)
@@ -131,6 +142,30 @@ export class TypeMismatches {
     this.#compared.add(condition)
   }
 
+  hasSuccess(condition: Condition): boolean {
+    return this.#compared.has(condition)
+  }
+
+  /** Notes a test of equality with an enum. It succeeds only if the enum has the operand. */
+  addEnum(condition: Condition, symbols: EnumSymbols): void {
+    if (this.#compared.has(condition)) return
+    const known = this.#enums.getOrInsertComputed(condition, () => ({ symbols: new Set() }))
+    if (known.last === symbols) return
+    known.last = symbols
+    for (const symbol of symbols) known.symbols.add(symbol)
+    if (known.symbols.has(condition.text ?? '')) this.addSuccess(condition)
+  }
+
+  /** One message for each operand that no enum of the tested records had. */
+  get unknownSymbols(): readonly string[] {
+    return [...this.#enums]
+      .filter(([condition]) => !this.#compared.has(condition))
+      .map(
+        ([condition, { symbols }]) =>
+          `the enum ${fieldLabel(condition)} has no symbol ${condition.text} in the records tested; its symbols: ${listed([...symbols], MAX_SYMBOLS)}`,
+      )
+  }
+
   /** The first mismatch of each condition. */
   get messages(): readonly string[] {
     return [...this.#first.values()]
@@ -138,13 +173,20 @@ export class TypeMismatches {
 
   /** The sentences that report the values that were not compared. */
   get notices(): readonly string[] {
-    return this.messages.map((message) => `${message}; such values match only !=`)
+    const mismatches = this.messages.map((message) => `${message}; such values match only !=`)
+    return [...this.unknownSymbols, ...mismatches]
   }
 
   /** For a selection that is written somewhere. @throws TypeError if no tested record had the field of a condition */
   requireFields(): void {
     const [path] = this.absentFields
     if (path !== undefined) throw new TypeError(`no record has the field ${path}`)
+  }
+
+  /** Like {@link requireFields}, for the symbols of enums. */
+  requireSymbols(): void {
+    const [message] = this.unknownSymbols
+    if (message !== undefined) throw new TypeError(message)
   }
 
   /** @throws TypeError if a condition had only mismatches */
@@ -181,10 +223,30 @@ function filterOf(condition: Condition, mismatches: TypeMismatches): RecordFilte
   }
   if (operator === 'is null') return nullFilter(condition, mismatches)
   const filter = contentFilter(condition, mismatches)
+  if (searchesTime(condition)) {
+    return (record, decoded = {}) =>
+      filter(record, decoded) || filter(record, withReadableParts(decoded))
+  }
   // The console shows a tombstone's value as null.
   const isValue = place === 'value' || (place === 'json' && name.trim() === '$')
   if (!isValue || !comparesWithNull(condition)) return filter
   return (record, decoded) => record.value === null || filter(record, decoded)
+}
+
+/** Tests whether a condition searches for a date or a time, which it must also find as a table shows it. */
+export const searchesTime = ({ place, operator, text = '' }: Condition): boolean =>
+  operator === 'contains' && ['any', 'key', 'value'].includes(place) && TIME_FRAGMENT.test(text)
+
+export function withReadableParts({
+  key,
+  value,
+  keyTypes,
+  valueTypes,
+}: DecodedParts): DecodedParts {
+  return {
+    key: key && keyTypes ? withReadableTimes({ json: key, types: keyTypes }) : key,
+    value: value && valueTypes ? withReadableTimes({ json: value, types: valueTypes }) : value,
+  }
 }
 
 const positives = new WeakMap<Condition, Condition>()
@@ -367,9 +429,11 @@ function fieldTest(condition: Condition, mismatches: TypeMismatches): (value: Js
     return (value) => value !== null && test(textOf(value))
   }
   const operand = operandOf(condition)
+  const isNull = comparesWithNull(condition)
   return (value) => {
     const order = operand.compare(value)
     if (typeof order === 'string') mismatches.add(condition, value, order)
+    else if (value instanceof EnumValue && !isNull) mismatches.addEnum(condition, value.symbols)
     else if (value !== null) mismatches.addSuccess(condition)
     return typeof order === 'number' && holds(order)
   }

@@ -9,7 +9,9 @@ import {
   type RecordData,
   type RecordFilter,
   recordFilter,
+  searchesTime,
   textFinder,
+  withReadableParts,
 } from './record-filter.ts'
 import { type FormText, type TextForm, textsOf } from './record-texts.ts'
 
@@ -75,20 +77,22 @@ function conditionFinder(condition: Condition, compile: Compile): FindMatches {
     const { form, text } = found ?? NO_TEXT
     return { ...(form !== 'text' && { form }), ...excerptOf(text, locate) }
   }
-  return (record, decoded) => {
+  const isTime = searchesTime(condition)
+  return (record, parts) => {
+    const decoded = isTime && parts ? withReadableParts(parts) : parts
     if (place === 'key' || place === 'value') {
       return record[place] === null
         ? []
         : [{ part: place, ...matchIn(record[place], decoded?.[place]) }]
     }
     const empty: RecordData = { key: null, value: null, headers: [] }
-    const parts = (['key', 'value'] as const)
+    const matches = (['key', 'value'] as const)
       .filter((part) => filter({ ...empty, [part]: record[part] }, { [part]: decoded?.[part] }))
       .map((part): RecordMatch => ({ part, ...matchIn(record[part], decoded?.[part]) }))
     const headers = record.headers
       .filter((header) => filter({ ...empty, headers: [header] }))
       .map(({ key, value }): RecordMatch => ({ part: 'header', name: key, ...matchIn(value) }))
-    return [...parts, ...headers]
+    return [...matches, ...headers]
   }
 }
 

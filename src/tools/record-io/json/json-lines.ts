@@ -10,7 +10,12 @@ import {
 } from '../../../util/json.ts'
 import { type LineChunk, lineChunks, splitLines } from '../../../util/text.ts'
 import type { OpenedContent } from '../read/file-content.ts'
-import { fromPrinted, printedWarning, withStandardNames } from '../read/printed-records.ts'
+import {
+  fromPrinted,
+  originOf,
+  printedWarning,
+  withStandardNames,
+} from '../read/printed-records.ts'
 import { mayExceedValues, requireRowValues, UPLOAD_LIMITS } from '../read/read-limits.ts'
 import { MaybeEventsError, type SourceRecord, type TopicOf } from '../read/record-source.ts'
 import { AS_LINES, ReadingError, type RowOptions } from '../read/row-options.ts'
@@ -192,8 +197,9 @@ function sourceRecord(
     record: compressed ? { ...record, isCompressed: true } : record,
     schemas: schemas === undefined ? undefined : checkExportedSchemas(`${at}.schemas`, schemas),
     isBase64: isBytes((seed as RecordSeed).value),
+    origin: originOf(json),
     partitionCount: partitionCount as number | undefined,
-    warnings: warnings.concat(printedWarning(json) ?? []),
+    warnings: warnings.concat(printedWarning(json, record) ?? []),
   }
 }
 

@@ -1,5 +1,14 @@
 /** Converts the JSON that consumer tools print to the seed format. */
-import { isArray, isObject, type Json, type JsonObject, printJson } from '../../../util/json.ts'
+import {
+  isArray,
+  isObject,
+  type Json,
+  JsonNumber,
+  type JsonObject,
+  printJson,
+} from '../../../util/json.ts'
+import { encodedData } from '../../schema-registry/decoding/framing.ts'
+import type { SourceRecord } from './record-source.ts'
 
 type Fields = Readonly<Record<string, Json | undefined>>
 
@@ -64,13 +73,31 @@ function fromOtherTool(at: string, record: JsonObject): Json {
 const isFromConfluent = (record: JsonObject): boolean =>
   record.has('timestampType') && !record.has('timestampMs')
 
+/** Recognizes the rows of an export, and those that a consumer tool has printed. */
+export function originOf(json: Json): SourceRecord['origin'] {
+  if (!isObject(json)) return undefined
+  if (json.has('partitionCount') || json.has('schemas')) return 'dump'
+  if (!json.has('offset')) return hasFormOfExport(json) ? 'possible dump' : undefined
+  if (json.has('timestampMs') || json.has('tstype')) return 'dump'
+  // The other tools can print decoded data.
+  return isFromConfluent(json) ? undefined : 'possible dump'
+}
+
+/** An export starts each line with the partition, and writes no key or value as a number. */
+const hasFormOfExport = (record: JsonObject): boolean =>
+  record.get('timestamp') instanceof JsonNumber &&
+  record.keys().next().value === 'partition' &&
+  !(record.get('key') instanceof JsonNumber || record.get('value') instanceof JsonNumber)
+
 /** Returns a warning if a printed record references a schema, which the file then lacks. */
-export function printedWarning(json: Json): string | undefined {
+export function printedWarning(json: Json, record: SourceRecord['record']): string | undefined {
   if (!isObject(json)) return undefined
   if (isFromConfluent(json)) {
     return "An export from Confluent's UI has decoded keys and values, without their schemas. To copy the stored bytes, use samsa export"
   }
-  if (!json.has('decodedKey') && !json.has('decodedValue')) return undefined
+  const hasKeyId = json.has('decodedKey') && encodedData(record, 'key') !== undefined
+  const hasValueId = json.has('decodedValue') && encodedData(record, 'value') !== undefined
+  if (!hasKeyId && !hasValueId) return undefined
   return 'The output of samsa records includes no schemas, so any schema ids are unchanged. To copy records to another registry, use samsa export'
 }
 

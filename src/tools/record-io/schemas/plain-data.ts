@@ -3,7 +3,6 @@
 import { encodedData } from '../../schema-registry/decoding/framing.ts'
 import type { Formats } from '../../schema-registry/formats.ts'
 import type { RecordData } from '../display/record-filter.ts'
-import type { RecordSource } from '../read/record-source.ts'
 import { decodeWithFile, isDecoded } from './local-schema.ts'
 import type { Part } from './schema-id-evidence.ts'
 import { isFileSchema, type SchemaResolver, type TopicSchema } from './topic-binding.ts'
@@ -28,11 +27,7 @@ export async function findPlainData(
     if (hasSchemaId && resolver.fileOf(part) === undefined) return undefined
     schema ??= await resolver.resolve(part)
     if (schema === undefined) return undefined
-    if (!isFileSchema(schema)) continue
-    const { results, hasSkippedId } = await decodeWithFile(await formats(), schema, records, part)
-    const decoded = records.filter((_, i) => isDecoded(results[i]))
-    // Plain Avro can start like a schema id.
-    if (decoded.some((record) => !hasSkippedId || !encodedData(record, part))) return undefined
+    if ((await countFitting(records, part, schema, formats)) > 0) return undefined
   }
   if (schema === undefined) return undefined
   return isFileSchema(schema)
@@ -40,7 +35,16 @@ export async function findPlainData(
     : `No ${part} has a schema id, but topic ${resolver.topic} uses the schema of ${schema.subject}`
 }
 
-/** Reads a source for {@link findPlainData}. */
-export async function* recordsIn(source: RecordSource): AsyncGenerator<readonly RecordData[]> {
-  for await (const chunk of source()) yield chunk.map(({ record }) => record)
+/** Counts the keys or values that have a schema id or, for a schema file, that match it without one. */
+export async function countFitting(
+  records: readonly RecordData[],
+  part: Part,
+  schema: TopicSchema,
+  formats: () => Promise<Pick<Formats, 'decode'>>,
+): Promise<number> {
+  if (!isFileSchema(schema)) return records.filter((record) => encodedData(record, part)).length
+  const { results, hasSkippedId } = await decodeWithFile(await formats(), schema, records, part)
+  const decoded = records.filter((_, i) => isDecoded(results[i]))
+  // Plain Avro can start like a schema id.
+  return decoded.filter((record) => !hasSkippedId || !encodedData(record, part)).length
 }

@@ -14,7 +14,7 @@ export interface SchemaChoice {
 
 /** A schema file with its imports. It needs no registry, and its data has no schema id. */
 export interface FileSchema extends ReaderSchema {
-  /** The path as the user wrote it. */
+  /** The path, for messages. */
   readonly file: string
 }
 
@@ -24,6 +24,8 @@ export type TopicSchema = SchemaChoice | FileSchema
 export type TopicBinding = { readonly [P in Part]?: TopicSchema | undefined } & {
   /** The parts for which the last seed has selected no schema. That is the default only of the test API's topic. */
   readonly plain?: { readonly [P in Part]?: boolean } | undefined
+  /** Whether it comes from the project file, and the cluster has not confirmed it. */
+  readonly isAssumed?: boolean
 }
 export type TopicBindings = ReadonlyMap<string, TopicBinding>
 /** {@link TopicBindings} as JSON. */
@@ -46,11 +48,14 @@ export interface ResolverOptions {
   readonly overrides?: SchemaOverrides
   /** Tests whether the registry has a subject that the caller has not named (default: it has none). */
   readonly hasSubject?: (subject: string, part: Part) => Promise<boolean>
+  /** Throws if the cluster contradicts the file of an assumed binding. */
+  readonly checkAssumed?: (schema: FileSchema, part: Part) => Promise<void>
 }
 
 /** Selects the schema of a topic's keys or values: that of the caller, of the binding, or of the topic's name. */
 export class SchemaResolver {
   readonly topic: string
+  readonly #checks = new Map<Part, Promise<void> | undefined>()
   private readonly options: ResolverOptions
 
   constructor(options: ResolverOptions) {
@@ -69,10 +74,19 @@ export class SchemaResolver {
     return isFileSchema(schema) ? schema : undefined
   }
 
+  /** Returns the file if only the project names it, so that the cluster can contradict it. */
+  assumedFileOf(part: Part): FileSchema | undefined {
+    const { binding, overrides } = this.options
+    return binding?.isAssumed && !isFileSchema(overrides?.[part]) ? this.fileOf(part) : undefined
+  }
+
   /** @returns undefined for plain data */
   async resolve(part: Part): Promise<TopicSchema | undefined> {
     const schema = this.#select(part)
     if (schema === null) return undefined
+    const assumed = this.assumedFileOf(part)
+    if (assumed)
+      await this.#checks.getOrInsertComputed(part, () => this.options.checkAssumed?.(assumed, part))
     if (isFileSchema(schema) || this.isNamed(part)) return schema
     // A restore or a deletion can also remove the subject of a binding.
     const choice = schema ?? { subject: `${this.topic}-${part}` }

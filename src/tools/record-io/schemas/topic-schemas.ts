@@ -2,9 +2,8 @@
 import { isUtf8 } from '../../../env/values.ts'
 import { encodedData } from '../../schema-registry/decoding/framing.ts'
 import { unlessAbsent } from '../../schema-registry/registry-error.ts'
-import type { RecordSource, SourceRecord } from '../read/record-source.ts'
+import type { SourceRecord } from '../read/record-source.ts'
 import type { Part } from './schema-id-evidence.ts'
-import type { SchemaResolver } from './topic-binding.ts'
 
 interface SubjectVersions {
   versions(subject: string, which: Record<string, never>): Promise<readonly number[]>
@@ -18,28 +17,6 @@ export async function hasSubject(schemas: SubjectVersions, subject: string): Pro
 export function isStoredBytes({ record, isBase64 }: SourceRecord, part: Part): boolean {
   if (part === 'value' && isBase64) return true
   return encodedData(record, part) !== undefined || !isUtf8(record[part]!)
-}
-
-/**
- * Tests whether the keys or values of an input keep their bytes: all of an export, and the values of an Avro file,
- * unless the topic's data has no schema id.
- */
-export async function keepsOwnEncoding(
-  source: RecordSource,
-  part: Part,
-  resolver: SchemaResolver,
-): Promise<boolean> {
-  try {
-    for await (const chunk of source()) {
-      if (chunk.length === 0) continue
-      if (part === 'value' && chunk[0]!.avroSchema !== undefined)
-        return resolver.fileOf(part) === undefined
-      return chunk.some((each) => each.partitionCount ?? each.schemas)
-    }
-  } catch {
-    // The actual read reports the error.
-  }
-  return false
 }
 
 /** Explains why a schema applies although no option names it. */

@@ -1,12 +1,12 @@
 import type { Formats } from '../../schema-registry/formats.ts'
 import type { RecordSource } from '../read/record-source.ts'
-import { findPlainData, recordsIn } from './plain-data.ts'
+import { AS_TEXT_ADVICE, inputEncoding } from './input-encoding.ts'
 import type { Part } from './schema-id-evidence.ts'
 import { MismatchError, type SchemaSerializer } from './schema-serializer.ts'
 import { withSerializedKeys } from './serialized-keys.ts'
 import { serializedSource } from './serialized-source.ts'
 import type { SchemaResolver, TopicSchema } from './topic-binding.ts'
-import { defaultSchemaText, keepsOwnEncoding } from './topic-schemas.ts'
+import { defaultSchemaText } from './topic-schemas.ts'
 
 export interface SerializerOptions {
   readonly resolver: SchemaResolver
@@ -14,6 +14,8 @@ export interface SerializerOptions {
   open(schema: TopicSchema): Promise<SchemaSerializer>
   /** Returns the error for an export that does not fit the topic's schema, with the remedies. */
   refuse(problem: string, part: Part, schema: TopicSchema): Error
+  /** The instruction that selects no schema, such as `add --skip-schemas`. */
+  readonly skip: string
 }
 
 /** The schemas with which an import writes: those that the user names, or else those of its topic. */
@@ -26,18 +28,20 @@ export class TopicSerializers {
   /** @param rows the file, unless a template replaces its records */
   static async open(
     rows: RecordSource | undefined,
-    { resolver, formats, open, refuse }: SerializerOptions,
+    { resolver, formats, open, refuse, skip }: SerializerOptions,
   ): Promise<TopicSerializers> {
     const serializers = new TopicSerializers()
     for (const part of ['value', 'key'] as const) {
-      const isNamed = resolver.isNamed(part)
-      if (!isNamed && rows && (await keepsOwnEncoding(rows, part, resolver))) {
-        const problem = await findPlainData(recordsIn(rows), part, resolver, async () => formats)
-        if (problem === undefined) continue
-        throw refuse(problem, part, (await resolver.resolve(part))!)
-      }
+      const encoding = rows && (await inputEncoding(rows, part, resolver, async () => formats))
+      if (encoding?.kind === 'stored') continue
       const schema = await resolver.resolve(part)
       if (schema === undefined) continue
+      if (encoding?.kind === 'plain') throw refuse(encoding.problem, part, schema)
+      const isNamed = resolver.isNamed(part)
+      if (encoding?.kind === 'ambiguous') {
+        const keep = isNamed ? `do not name a ${part} schema` : skip
+        throw new TypeError(`${encoding.problem}. To keep their bytes, ${keep}. ${AS_TEXT_ADVICE}`)
+      }
       if (!isNamed) serializers.#defaults.add(part)
       serializers[part] = await open(schema)
     }

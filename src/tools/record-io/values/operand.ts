@@ -8,6 +8,7 @@ import {
 import { isArray, type Json, JsonNumber, printJson, quoted } from '../../../util/json.ts'
 import type { JsonOutput } from '../../schema-registry/decoding/json-output.ts'
 import {
+  isEnumNote,
   type TemporalType,
   TypedScalar,
   unitNanos,
@@ -81,7 +82,7 @@ export class Operand {
       return difference < 0 || difference > 0 ? difference : undefined
     }
     const type = output.rootType
-    if (this.#equalJson === undefined || (type !== 'string' && type !== 'enum')) return undefined
+    if (this.#equalJson === undefined || (type !== 'string' && !isEnumNote(type))) return undefined
     return output.equals(this.#equalJson) ? 0 : Number.NaN
   }
 

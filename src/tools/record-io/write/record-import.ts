@@ -263,7 +263,8 @@ export class RecordImport {
   /** @throws KafkaError */
   async write(options: WriteOptions): Promise<void> {
     const { brokers, topics, nowMs, guard, source, progress = this.progress(topics) } = options
-    const common = { nowMs, guard, producer: options.producer, late: progress.late }
+    const producer = options.producer && progress.attempt.begin(options.producer)
+    const common = { nowMs, guard, producer, late: progress.late }
     this.#progress = progress
     const writers = new Map<string, TopicWriter>()
     for (const [name, { partitions, configs }] of topics) {

@@ -31,6 +31,7 @@ import {
 import { type NextTurn, RoundRobin, withoutRoundRobin } from './round-robin.ts'
 import type { ValidationOptions } from './topic-validation.ts'
 import { settleToken } from './unconfirmed-rows.ts'
+import { requireUnusedToken } from './used-token.ts'
 import { WriteProgress } from './write-progress.ts'
 
 /** Records that have passed the checks of their target topics. */
@@ -119,6 +120,7 @@ class RecordResend {
     const earlier = startProgress()
     const { topicId } = await knownTopic(brokers, sourceTopic)
     requireSameSource(resume, topicId)
+    await requireUnusedToken(brokers, resume, topics)
     // A resend to its own source would select its copies in the next attempt.
     const isFixed = canSelectionMove || topics.has(sourceTopic)
     const ranges = [...this.#ranges.values()]

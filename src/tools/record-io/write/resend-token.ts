@@ -47,6 +47,6 @@ export function requireSameSource(token: string | undefined, topicId: string): v
   const prefix = SUFFIX.exec(token ?? '')?.[1]
   if (prefix === undefined || topicId.startsWith(prefix)) return
   throw new TypeError(
-    'the resume token belongs to a source topic that has been deleted and recreated: omit the token',
+    'the resume token belongs to a source topic with another topic id, which has been recreated or restored. Without the token, the written records are resent again if the source still has them',
   )
 }

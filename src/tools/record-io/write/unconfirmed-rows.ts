@@ -14,8 +14,8 @@ import { rowId, type UnconfirmedRows, withoutFirst } from './late-batches.ts'
 import type { QueuedBatch } from './partition-queue.ts'
 import type { PartitionRows } from './partitioning.ts'
 
-/** The start of a token with such rows: `u`, their description as compressed JSON, and `::`. */
-const PREFIX = /^u([\w-]+)::/
+/** The optional start of a token: `pPRODUCER_ID::`, and for such rows `u`, their description as compressed JSON, and `::`. */
+const PREFIX = /^(?:p(\d{1,16})::)?(?:u([\w-]+)::)?/
 const MAX_JSON_BYTES = 16 * 1024 * 1024
 
 /** The part of a token that describes rows without an acknowledgement. */
@@ -25,6 +25,13 @@ interface Extension {
   readonly steps: readonly string[]
   /** The batches that were not written at the time of the lookup, but can still arrive. */
   readonly late?: readonly UnconfirmedRows[]
+}
+
+interface TokenParts extends Extension {
+  /** The text that the command itself defines. */
+  readonly base: string
+  /** The producer id of the attempt that has issued the token. */
+  readonly attempt: number | undefined
 }
 
 /** Describes batches in the terms of their input. */
@@ -61,23 +68,23 @@ export const unconfirmedText = (all: readonly UnconfirmedRows[]): string =>
       .map((each) => `${partitionName(each)} ${each.places}`),
   )
 
-export const withUnconfirmed = (token: string, unconfirmed: readonly UnconfirmedRows[]): string =>
-  join({ unconfirmed, steps: [] }, token)
-
-function join(extension: Extension, base: string): string {
+export function joinToken({ base, attempt, ...extension }: TokenParts): string {
   const { unconfirmed, steps, late = [] } = extension
-  if (unconfirmed.length + steps.length + late.length === 0) return base
+  const start = attempt === undefined ? '' : `p${attempt}::`
+  if (unconfirmed.length + steps.length + late.length === 0) return start + base
   const json = Buffer.from(JSON.stringify(extension))
-  return `u${compress(CompressionType.GZIP, json).toString('base64url')}::${base}`
+  return `${start}u${compress(CompressionType.GZIP, json).toString('base64url')}::${base}`
 }
 
-/** Separates a token's own text from its extension. @throws TypeError */
-export function splitToken(token: string): Extension & { readonly base: string } {
-  const [prefix, data] = PREFIX.exec(token) ?? []
-  if (prefix === undefined) return { base: token, unconfirmed: [], steps: [] }
+/** @throws TypeError */
+export function splitToken(token: string): TokenParts {
+  const [prefix, producerId, data] = PREFIX.exec(token)!
+  const base = token.slice(prefix.length)
+  const attempt = producerId === undefined ? undefined : Number(producerId)
+  if (data === undefined) return { base, attempt, unconfirmed: [], steps: [] }
   try {
-    const json = decompress(CompressionType.GZIP, Buffer.from(data!, 'base64url'), MAX_JSON_BYTES)
-    return { ...(JSON.parse(json.toString()) as Extension), base: token.slice(prefix.length) }
+    const json = decompress(CompressionType.GZIP, Buffer.from(data, 'base64url'), MAX_JSON_BYTES)
+    return { ...(JSON.parse(json.toString()) as Extension), base, attempt }
   } catch {
     throw invalidTokenError()
   }
@@ -93,13 +100,13 @@ export async function settleToken(
   token: string,
   advise: ResumeAdvice,
 ): Promise<string> {
-  const { base, unconfirmed, steps: earlier, late: stillLate = [] } = splitToken(token)
+  const { base, attempt, unconfirmed, steps: earlier, late: stillLate = [] } = splitToken(token)
   const partitions = [...Map.groupBy(unconfirmed, partitionName).values()]
   const outcomes = await Promise.all(partitions.map((attempts) => settle(brokers, attempts)))
   const known = outcomes.filter((each) => typeof each !== 'string')
   const steps = [...earlier, ...known.flatMap((each) => each.steps)]
   const late = [...stillLate, ...known.flatMap((each) => each.late)]
-  const settled = join({ unconfirmed: [], steps, late }, base)
+  const settled = joinToken({ base, attempt, unconfirmed: [], steps, late })
   const reason = outcomes.find((each) => typeof each === 'string')
   if (reason === undefined) return settled
   const unknown = partitions.filter((_, i) => typeof outcomes[i] === 'string').flat()

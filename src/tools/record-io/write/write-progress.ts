@@ -1,3 +1,4 @@
+import { withAdvice } from '../../../util/error-message.ts'
 import {
   addFailureReport,
   type FailedWrite,
@@ -7,12 +8,8 @@ import {
 import { LateBatches, type UnconfirmedRows } from './late-batches.ts'
 import type { QueuedBatch } from './partition-queue.ts'
 import { type PartitionRows, placeOf } from './partitioning.ts'
-import {
-  splitToken,
-  unconfirmedRows,
-  unconfirmedText,
-  withUnconfirmed,
-} from './unconfirmed-rows.ts'
+import { joinToken, splitToken, unconfirmedRows, unconfirmedText } from './unconfirmed-rows.ts'
+import { Attempt } from './used-token.ts'
 
 /** The input's name, and for each target `/TOPIC:PARTITIONS:ID` with a list of `,ROUTE=POSITION`. */
 const TOKEN = /^[\w.-]+(\/[\w.-]+:\d+(:[\w-]+)?(,\d+(:\d+)?=\d+)+)*$/
@@ -24,8 +21,11 @@ const DIGEST = /\+([0-9a-f]{1,8})$/
 export const shortId = (topicId: string): string => topicId.slice(0, 6)
 
 export const recreatedTargetError = (topic: string): TypeError =>
-  new TypeError(
-    `the resume token belongs to an earlier topic ${topic}, which was deleted with the written records: omit the token`,
+  withAdvice(
+    new TypeError(
+      `the resume token belongs to an earlier topic ${topic}, which had another topic id. After a restore or an undo, a topic can still have the written records`,
+    ),
+    'If it has none of them, omit the token. Otherwise, delete the topic first, or omit those records too',
   )
 
 type Targets = ReadonlyMap<string, { readonly partitions: number; readonly topicId?: string }>
@@ -45,6 +45,7 @@ export class WriteProgress {
   /** The number of acknowledged records, without those of earlier attempts. */
   written = 0
   readonly late: LateBatches
+  readonly attempt: Attempt
   readonly #positions: Positions = new Map()
   /** The number of a file's records that {@link unwritten} has seen, by target partition. */
   readonly #seen = new Map<string, number>()
@@ -66,7 +67,8 @@ export class WriteProgress {
   constructor(input: string, targets: Targets, token?: string) {
     this.input = input
     this.targets = targets
-    const { base, steps, late } = splitToken(token ?? '')
+    const { base, attempt, steps, late } = splitToken(token ?? '')
+    this.attempt = new Attempt(attempt)
     this.late = new LateBatches(late)
     if (token === undefined) return
     for (const each of [base, ...steps]) this.#restore(each)
@@ -163,11 +165,14 @@ export class WriteProgress {
     if (this.written === 0 && unconfirmed.length === 0) return
     // The count of a file includes the rows that earlier attempts have written, and that of a resend does not.
     const isResend = this.#positions.values().some((routes) => routes.keys().some(hasSource))
+    const base = this.#tokenOf(this.#positions, this.#digest)
     addFailureReport(error, {
       event,
       amount: `${isResend ? this.written : this.total} of ${count}`,
       written: [...this.#last.values()],
-      resume: advise?.(withUnconfirmed(this.#tokenOf(this.#positions, this.#digest), unconfirmed)),
+      resume: advise?.(
+        joinToken({ base, attempt: this.attempt.producerId, unconfirmed, steps: [] }),
+      ),
       unconfirmed: unconfirmedText(unconfirmed),
     })
   }

@@ -93,7 +93,7 @@ function enumDecoder({ symbols }: EnumSchema): Decoder {
     write: (input, output) => {
       const index = input.index(symbols.length)
       input.countName(symbols[index]!.length)
-      output.note('enum')
+      output.note(symbols)
       output.literal(literals[index]!)
     },
     skip: (input) => input.index(symbols.length),

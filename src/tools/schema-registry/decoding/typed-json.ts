@@ -23,8 +23,13 @@ export type ValueType =
 /** The names of a Protobuf message's fields, by their ProtoJSON names. */
 export type FieldAliases = ReadonlyMap<string, string>
 
+/** The symbols of an enum. */
+export type EnumSymbols = readonly string[]
+
 /** The type of a scalar, the mark of a {@link NamedBranch}, or the aliases of an {@link AliasedObject}. */
-export type TypeNote = ValueType | 'branch' | FieldAliases
+export type TypeNote = ValueType | EnumSymbols | 'branch' | FieldAliases
+
+export const isEnumNote = (type: TypeNote | undefined): type is EnumSymbols => Array.isArray(type)
 
 /** The types of the values in a JSON text, by their offset. */
 export type ValueTypes = ReadonlyMap<number, TypeNote>
@@ -43,6 +48,15 @@ export class TypedScalar extends JsonNumber {
     super(typeof value === 'string' ? quoted(value) : value.text)
     this.type = type
     this.value = value
+  }
+}
+
+export class EnumValue extends TypedScalar {
+  readonly symbols: EnumSymbols
+
+  constructor(symbols: EnumSymbols, value: string | JsonNumber) {
+    super('enum', value)
+    this.symbols = symbols
   }
 }
 
@@ -69,6 +83,7 @@ export const parseTypedJson = (text: string, types: ValueTypes | undefined): Jso
 export function typedBuilder(types: ValueTypes | undefined): JsonBuilder<Json> {
   const typed = (value: string | JsonNumber, offset: number): Json => {
     const type = types?.get(offset)
+    if (isEnumNote(type)) return new EnumValue(type, value)
     return typeof type !== 'string' || type === 'branch' ? value : new TypedScalar(type, value)
   }
   return {
@@ -84,6 +99,6 @@ export function typedBuilder(types: ValueTypes | undefined): JsonBuilder<Json> {
 }
 
 function emptyObject(type: TypeNote | undefined): Map<string, Json> {
-  if (typeof type === 'object') return new AliasedObject(type)
+  if (typeof type === 'object' && !isEnumNote(type)) return new AliasedObject(type)
   return type === 'branch' ? new NamedBranch() : new Map()
 }

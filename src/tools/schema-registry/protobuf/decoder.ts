@@ -21,7 +21,13 @@ import { type Index, MessageReader, NO_PART, type Part } from './message-reader.
 import { type WriteParts, wellKnownWriter } from './well-known.ts'
 import { messageCheck } from './wire-check.ts'
 import { WireReader } from './wire-reader.ts'
-import { enumWriter, quotedWriter, scalarWriter, type WriteScalar } from './wire-scalars.ts'
+import {
+  enumSymbols,
+  enumWriter,
+  quotedWriter,
+  scalarWriter,
+  type WriteScalar,
+} from './wire-scalars.ts'
 
 /** Far above the default maximum record size of a broker. */
 const BYTES_MAX = 8 * 2 ** 20
@@ -206,7 +212,7 @@ function lastValueWriter(field: FieldLayout, write: WriteScalar): WriteField {
   if (field.enum === undefined)
     write(new WireReader(ZEROS, 0, wireType === WireType.LengthDelimited ? 0 : ZEROS.length), zero)
   const zeroText = new Literal(field.enum ? quoted(field.enum.values[0]!.name) : zero.text())
-  const zeroType = field.enum ? 'enum' : zero.rootType
+  const zeroType = field.enum ? enumSymbols(field.enum) : zero.rootType
   const countsZero = field.enum === undefined && field.kind !== 'key'
   return (reader, output, index) => {
     const part = reader.last(index, slot)

@@ -39,8 +39,14 @@ export function quotedWriter(type: ScalarType): WriteScalar {
   return (reader, output) => output.ascii(`"${readInteger(type, reader)}"`)
 }
 
+/** Returns the names that the decoder writes, which are one for each number. */
+export const enumSymbols = ({ value: byNumber }: DescEnum): string[] =>
+  Object.values(byNumber).map(({ name }) => name)
+
 /** Writes a number that the enum lacks as that number. */
-export function enumWriter({ values, value: byNumber }: DescEnum): WriteScalar {
+export function enumWriter(desc: DescEnum): WriteScalar {
+  const { values, value: byNumber } = desc
+  const note = enumSymbols(desc)
   const symbols = new Map(
     values.map(({ number }) => [number, new Literal(JSON.stringify(byNumber[number]!.name))]),
   )
@@ -49,7 +55,7 @@ export function enumWriter({ values, value: byNumber }: DescEnum): WriteScalar {
     const symbol = symbols.get(number)
     if (symbol === undefined) output.integer(number)
     else {
-      output.note('enum')
+      output.note(note)
       output.literal(symbol)
     }
   }

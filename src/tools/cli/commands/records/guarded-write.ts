@@ -17,7 +17,7 @@ export async function guardedWrite(
   write: (sending: Required<Sending>) => Promise<void>,
 ): Promise<void> {
   const kafka = await call.kafka()
-  const producer = await kafka.newProducer()
+  const producer = await beforeWrite(call, () => kafka.newProducer())
   const losses: string[] = []
   const watch = new WriteWatch(kafka.brokers, (loss) => losses.push(loss))
   const onWritten = watch.acknowledged.bind(watch)
@@ -36,6 +36,16 @@ export async function guardedWrite(
 }
 
 export class InterruptedError extends Error {}
+
+/** Runs a step that precedes the first record. Ctrl-C makes it fail immediately. */
+export async function beforeWrite<T>(call: CommandContext, step: () => Promise<T>): Promise<T> {
+  try {
+    return await interruptible(call, 0)(step)
+  } catch (error) {
+    if (error instanceof InterruptedError) error.message = 'interrupted; no record was written'
+    throw error
+  }
+}
 
 /**
  * Returns a function that runs one step of a write, or throws InterruptedError after Ctrl-C.

@@ -35,6 +35,7 @@ import { RecordImport } from '../../../record-io/write/record-import.ts'
 import { RecordSpool } from '../../../record-io/write/record-spool.ts'
 import { RetainedSource } from '../../../record-io/write/retained-source.ts'
 import { settleToken } from '../../../record-io/write/unconfirmed-rows.ts'
+import { requireUnusedToken } from '../../../record-io/write/used-token.ts'
 import type { WriteProgress } from '../../../record-io/write/write-progress.ts'
 import type { CommandOutput } from '../../context/command.ts'
 import type { KafkaOperations } from '../../context/kafka-operations.ts'
@@ -45,6 +46,7 @@ import { UsageError, withUsageErrors } from '../../parsing/usage.ts'
 import { Progress } from '../../terminal/progress.ts'
 import { cell } from '../../terminal/table.ts'
 import { errorLine } from '../../terminal/terminal.ts'
+import { beforeWrite } from './guarded-write.ts'
 import { type ImportCall, importOptions } from './options.ts'
 import { previewTable } from './preview-table.ts'
 import { replayOptionsOf } from './replay-options.ts'
@@ -121,9 +123,9 @@ export async function importFile(call: ImportCall): Promise<CommandOutput> {
   const spool = new RecordSpool()
   let serializers: TopicSerializers | undefined
   try {
-    const content = await contentOf(call, file)
+    const content = await beforeWrite(call, () => contentOf(call, file))
     const rows = compileTemplate ? undefined : recordFile(content, file, () => topic, given)
-    serializers = await importSerializers(call, store, rows)
+    serializers = await beforeWrite(call, () => importSerializers(call, store, rows))
     const hasSchema = serializers.value !== undefined
     const context: ImportContext = {
       call,
@@ -140,7 +142,7 @@ export async function importFile(call: ImportCall): Promise<CommandOutput> {
       store,
       progress,
     }
-    const checked = await checkFile(context)
+    const checked = await beforeWrite(call, () => checkFile(context))
     if (call.has('dry-run')) return await previewImport(context, checked)
     return await runImport(context, checked)
   } catch (error) {
@@ -204,6 +206,7 @@ async function checkFile(context: ImportContext): Promise<CheckedFile> {
   if (target.isNew && written.total > 0) {
     throw new Error(`topic ${topic} no longer exists: import the whole file, without --resume`)
   }
+  if (!target.isNew) await requireUnusedToken(kafka.brokers, token, topics)
   const warnings = await checkForTopic(input, topic, target, call.recordTimeMs(), {
     brokers: kafka.brokers,
     registry: async () => store,
@@ -271,9 +274,9 @@ async function runImport(context: ImportContext, checked: CheckedFile): Promise<
   try {
     const subjects = call.has('skip-schemas') ? [] : input.subjects
     if (subjects.length > 0) changes.push(`may have registered schemas of ${listed(subjects)}`)
-    warnings.push(...(await input.registerSchemas(kafka.brokers)))
+    warnings.push(...(await beforeWrite(call, () => input.registerSchemas(kafka.brokers))))
     if (target.isNew) {
-      const created = await createTopic(kafka, topic, target)
+      const created = await beforeWrite(call, () => createTopic(kafka, topic, target))
       changes.push(`has created topic ${topic}`)
       written = input.progress(new Map([[topic, created]]))
     }

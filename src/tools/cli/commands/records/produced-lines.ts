@@ -8,11 +8,12 @@ import { PackedRecords } from '../../../record-io/write/packed-records.ts'
 import type { QueuedBatch } from '../../../record-io/write/partition-queue.ts'
 import { Partitioner, type PartitionRows, roundsOf } from '../../../record-io/write/partitioning.ts'
 import {
+  joinToken,
   splitToken,
   unconfirmedRows,
   unconfirmedText,
-  withUnconfirmed,
 } from '../../../record-io/write/unconfirmed-rows.ts'
+import { Attempt } from '../../../record-io/write/used-token.ts'
 import { LineBlock } from '../../terminal/input-lines.ts'
 import { type LineToken, parseLineToken, stepText, tokenText } from './line-token.ts'
 import type { LineWindow } from './line-windows.ts'
@@ -24,6 +25,7 @@ export class ProducedLines {
   /** The start of the id of the topic that has the written lines. */
   topicId: string | undefined
   readonly late: LateBatches
+  readonly attempt: Attempt
   /** The number of leading lines that are all written, and their checksum. */
   #prefix = 0
   #prefixChecksum = 0
@@ -55,7 +57,9 @@ export class ProducedLines {
     this.topic = topic
     this.partition = partition
     this.unit = unit
-    this.late = new LateBatches(splitToken(token ?? '').late)
+    const { attempt, late } = splitToken(token ?? '')
+    this.attempt = new Attempt(attempt)
+    this.late = new LateBatches(late)
     if (token === undefined) return
     const { prefix, ahead, partitions, topicId, digest } = parseLineToken(token)
     this.#prefix = prefix
@@ -176,13 +180,14 @@ export class ProducedLines {
       }),
     )
     unconfirmed.push(...late)
+    const base = tokenText(this.#token(), unconfirmed.length > 0)
     addFailureReport(error, {
       amount: `${this.count} of the`,
       written: [...this.#last].map(
         ([partition, line]) => `${topic}-${partition} up to ${place(line)}`,
       ),
       resume: resumeCommand(
-        withUnconfirmed(tokenText(this.#token(), unconfirmed.length > 0), unconfirmed),
+        joinToken({ base, attempt: this.attempt.producerId, unconfirmed, steps: [] }),
       ),
       unconfirmed: unconfirmedText(unconfirmed),
     })
@@ -198,9 +203,11 @@ export class ProducedLines {
     if (expected === undefined) return
     const token = this.#token(this.#prefix)
     if (expected === token.digest) return
+    const base = tokenText({ ...token, digest: undefined })
+    const attempt = this.attempt.producerId
     throw withAdvice(
       otherInputError('the lines that it skips have changed'),
-      `To skip those lines anyway, ${resumeCommand(tokenText({ ...token, digest: undefined }))}`,
+      `To skip those lines anyway, ${resumeCommand(joinToken({ base, attempt, unconfirmed: [], steps: [] }))}`,
     )
   }
 

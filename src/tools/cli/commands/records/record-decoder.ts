@@ -1,5 +1,6 @@
 import { inlineExecutor } from '../../../../env/threads/executor.ts'
 import { contentBytes, type RecordSpan } from '../../../../protocol/records/record.ts'
+import { shellOption } from '../../../../util/shell-quote.ts'
 import type { RecordModel } from '../../../admin/models.ts'
 import {
   type DecodedParts,
@@ -100,9 +101,30 @@ export class SchemaSources {
   }
 
   filesOf(topic: string): SchemaFiles {
-    const { overrides, bindings } = this
-    const resolver = new SchemaResolver({ topic, binding: bindings.get(topic), overrides })
+    const resolver = this.#resolverOf(topic)
     return { key: resolver.fileOf('key'), value: resolver.fileOf('value') }
+  }
+
+  /** Like {@link filesOf}, without the project's files that the cluster contradicts. */
+  async confirmedFilesOf(topic: string, notify: (message: string) => void): Promise<SchemaFiles> {
+    const files = { ...this.filesOf(topic) }
+    for (const part of PARTS) {
+      const file = this.#resolverOf(topic).assumedFileOf(part)
+      if (file === undefined) continue
+      const { findContradiction } = await import('./cluster-evidence.ts')
+      const found = await findContradiction(this.call, await this.store(), topic, part, file)
+      if (found === undefined) continue
+      files[part] = undefined
+      notify(
+        `${found.problem}. To decode with the file anyway, add ${shellOption(`--${part}-schema`, file.file)}`,
+      )
+    }
+    return files
+  }
+
+  #resolverOf(topic: string): SchemaResolver {
+    const { overrides, bindings } = this
+    return new SchemaResolver({ topic, binding: bindings.get(topic), overrides })
   }
 
   store(): Promise<SchemaStore> {
@@ -119,6 +141,8 @@ export interface DecoderOptions {
   readonly topic: string
   /** Whether to leave keys and values undecoded. */
   readonly isRaw: boolean
+  /** Whether a filter searches for a date or a time, which needs the types of the values. */
+  readonly searchesTime: boolean
   readonly notify: (message: string) => void
   /** Receive the schemas with which keys and values have been decoded. */
   readonly fieldDecoders: readonly SpanDecoder[]
@@ -132,7 +156,8 @@ export class RecordDecoder {
   #outage: { readonly error: RegistryError; readonly untilMs: number } | undefined
   #firstPlain: RecordModel | undefined
   #hasSerialized = false
-  readonly #files: SchemaFiles
+  #files: SchemaFiles
+  #confirmedFiles: Promise<SchemaFiles> | undefined
   readonly #keys = new SpanDecoder('key')
   readonly #values = new SpanDecoder('value')
   readonly #decodedSpan: DecodedSpan = { key: undefined, value: undefined }
@@ -149,11 +174,13 @@ export class RecordDecoder {
   }
 
   /**
-   * Makes no request unless a record references a schema.
+   * Makes no request unless a record references a schema, or only the project names a schema file.
    *
    * @throws RegistryError if an explicitly specified registry fails
    */
   async decode(models: readonly RecordModel[]): Promise<readonly DecodedRecord[]> {
+    this.#confirmedFiles ??= this.sources.confirmedFilesOf(this.options.topic, this.options.notify)
+    this.#files = await this.#confirmedFiles
     const records = models.map(recordData)
     const texts = async (part: Part): Promise<readonly (DecodedText | undefined)[]> => {
       if (this.options.isRaw) return []
@@ -213,7 +240,8 @@ export class RecordDecoder {
       if (this.#outage && nowMs < this.#outage.untilMs) throw this.#outage.error
       const reader = this.#files[part]
       const mayBeTable = !this.call.has('json') && !this.call.isGiven('format')
-      const withTypes = mayBeTable || this.call.isGiven(part === 'key' ? 'key-filter' : 'filter')
+      const hasFilter = this.call.isGiven(part === 'key' ? 'key-filter' : 'filter')
+      const withTypes = mayBeTable || hasFilter || this.options.searchesTime
       const subject = `${this.options.topic}-${part}`
       const results = await decodedData(schemas, formats, subject, encoded, { withTypes, reader })
       if (encoded.every((each) => !each || hasSizeOfLong(each))) this.#reportLongs(results, part)

@@ -11,6 +11,7 @@ import {
   TopicWriter,
 } from '../../../record-io/write/topic-writer.ts'
 import { settleToken } from '../../../record-io/write/unconfirmed-rows.ts'
+import { requireUnusedToken } from '../../../record-io/write/used-token.ts'
 import { recreatedTargetError, shortId } from '../../../record-io/write/write-progress.ts'
 import type { CommandOutput } from '../../context/command.ts'
 import type { KafkaOperations } from '../../context/kafka-operations.ts'
@@ -111,7 +112,7 @@ class ReportingProducer {
       brokers,
       { name },
       {
-        producer,
+        producer: written.attempt.begin(producer),
         late: written.late,
         nowMs: () => call.recordTimeMs(),
         guard: this.#guard,
@@ -192,7 +193,7 @@ async function produce(
   const token = call.value('resume')
   const settled = token && (await settleToken((await call.kafka()).brokers, token, resumeCommand))
   const written = new ProducedLines(topic!, call.integer('partition'), unit, settled)
-  if (written.topicId !== undefined) await requireSameTarget(call, written.topicId)
+  if (written.topicId !== undefined) await checkTarget(call, written.topicId)
   const producer = new ReportingProducer(call, await call.kafka(), topic!, written)
   const unlessInterrupted = interruptible(call, 0)
   const windows = inputWindows(call, written, convert)
@@ -281,11 +282,15 @@ async function reportingInput<T>(
   }
 }
 
-async function requireSameTarget(call: ProduceCall, expectedId: string): Promise<void> {
+/** @throws TypeError if the resume token is for another topic id, or has been used */
+async function checkTarget(call: ProduceCall, expectedId: string): Promise<void> {
   const topic = call.args[0]!
+  const { brokers } = await call.kafka()
   try {
-    const { topicId } = await knownTopic((await call.kafka()).brokers, topic)
-    if (shortId(topicId) === expectedId) return
+    const { topicId, partitions } = await knownTopic(brokers, topic)
+    const targets = new Map([[topic, { partitions: partitions.length }]])
+    if (shortId(topicId) === expectedId)
+      return await requireUnusedToken(brokers, call.value('resume'), targets)
   } catch (error) {
     if (!(error instanceof KafkaError)) throw error
     if (error.code !== ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) throw error

@@ -2,7 +2,11 @@ import type { RecordSpan, SkipRecord } from '../../../../protocol/records/record
 import type { RecordModel } from '../../../admin/models.ts'
 import { byteFilter } from '../../../record-io/display/byte-filter.ts'
 import { type FindObstacle, obstacleFinder } from '../../../record-io/display/filter-obstacle.ts'
-import type { Condition, RecordFilter } from '../../../record-io/display/record-filter.ts'
+import {
+  type Condition,
+  type RecordFilter,
+  searchesTime,
+} from '../../../record-io/display/record-filter.ts'
 import {
   type FindMatches,
   matchFinder,
@@ -114,7 +118,13 @@ export class RecordSelector {
     const notify = (message: string): void => call.notify(this.#aboutTopic(topic, message))
     const { filter, conditions, mismatches, byteConditions } = this.filters
     const spanFilter = new SpanFilter(conditions, mismatches)
-    const options = { topic, isRaw: mode.isRaw, notify, fieldDecoders: spanFilter.decoders }
+    const options = {
+      topic,
+      isRaw: mode.isRaw,
+      searchesTime: conditions.some(searchesTime),
+      notify,
+      fieldDecoders: spanFilter.decoders,
+    }
     const decoder = new RecordDecoder(call, this.sources, options)
     const isRejected: SkipRecord | undefined =
       spanFilter.decoders.length === 0 ? undefined : (span) => spanFilter.test(span) === false

@@ -4,8 +4,7 @@ import { once } from '../../../../protocol/once.ts'
 import { readableJson } from '../../../../util/json-escapes.ts'
 import type { RecordModel } from '../../../admin/models.ts'
 import { readableText } from '../../../record-io/display/display-bytes.ts'
-import { withReadableTimes } from '../../../record-io/display/readable-times.ts'
-import type { DecodedParts } from '../../../record-io/display/record-filter.ts'
+import { withReadableParts } from '../../../record-io/display/record-filter.ts'
 import { isPlainValue } from '../../../schema-registry/decoding/framing.ts'
 import type { CommandOutput } from '../../context/command.ts'
 import { FittedTable } from '../../terminal/fitted-table.ts'
@@ -145,7 +144,7 @@ function fittedFormat(
 /** Returns a row with the headers as its last cell, in which keys and JSON strings are readable. */
 function terminalRow(layout: Layout, record: ShownRecord): unknown[] {
   const { model, data } = record
-  const decoded = shownParts(record.decoded)
+  const decoded = withReadableParts(record.decoded)
   const value = decoded.value ?? model.value
   const storedKey = data.key === null ? undefined : readableText(data.key)
   const readable = {
@@ -175,15 +174,8 @@ const markedRow = (layout: Layout, record: ShownRecord): unknown[] =>
   record.data.value === null ? layout.rowOf(record).with(-1, '(tombstone)') : layout.rowOf(record)
 
 function rowOf({ model, decoded }: DecodedRecord): unknown[] {
-  const { key = model.key, value = model.value } = shownParts(decoded)
+  const { key = model.key, value = model.value } = withReadableParts(decoded)
   return [model.partition, model.offset, timeText(model.timestampMs), key, value]
-}
-
-function shownParts({ key, value, keyTypes, valueTypes }: DecodedParts): DecodedParts {
-  return {
-    key: key && keyTypes ? withReadableTimes({ json: key, types: keyTypes }) : key,
-    value: value && valueTypes ? withReadableTimes({ json: value, types: valueTypes }) : value,
-  }
 }
 
 /** Formats records without decoding them. */

@@ -2,8 +2,15 @@ import { storedModel } from '../../../admin/models.ts'
 import type { OffsetRange } from '../../../cluster-client/consumer/fetched-records.ts'
 import { PartitionScan } from '../../../cluster-client/consumer/partition-scan.ts'
 import { EARLIEST, LATEST, offsetIn } from '../../../cluster-client/list-offsets.ts'
-import { obstacleFinder } from '../../../record-io/display/filter-obstacle.ts'
-import { recordFilter, TypeMismatches } from '../../../record-io/display/record-filter.ts'
+import { type FindObstacle, obstacleFinder } from '../../../record-io/display/filter-obstacle.ts'
+import {
+  type Condition,
+  comparesWithNull,
+  positiveOf,
+  type RecordFilter,
+  recordFilter,
+  TypeMismatches,
+} from '../../../record-io/display/record-filter.ts'
 import { withUsageErrors } from '../../parsing/usage.ts'
 import type { DecodedRecord } from './record-decoder.ts'
 import type { RecordSelector } from './record-selector.ts'
@@ -12,28 +19,65 @@ import type { TopicRanges } from './topic-ranges.ts'
 /** The read itself reports damaged records. */
 const skip = (): 'skip' => 'skip'
 
+/** Looks for the fields and the enum symbols that conditions name. */
+class NameSearch {
+  readonly #lookups = new TypeMismatches()
+  readonly #equalities: readonly Condition[]
+  readonly #tests: readonly RecordFilter[]
+  readonly #obstacles: readonly FindObstacle[]
+  /** A record that cannot be decoded may have any field, and the read reports it. */
+  #hasUndecodable = false
+  #mayHaveEnums = false
+
+  constructor(conditions: readonly Condition[]) {
+    const fields = conditions.map((each) => ({ ...each, operator: 'exists' }) as const)
+    this.#equalities = conditions
+      .map(positiveOf)
+      .filter((each) => each.operator === 'is' && !comparesWithNull(each))
+    this.#tests = [...fields, ...this.#equalities].map((each) =>
+      recordFilter([each], this.#lookups),
+    )
+    this.#obstacles = fields.map((field) => obstacleFinder([field]))
+  }
+
+  /** @returns whether the search is complete */
+  add({ data, decoded }: DecodedRecord): boolean {
+    for (const test of this.#tests) test(data, decoded)
+    this.#hasUndecodable ||= this.#obstacles.some((find) => find(data, decoded, false))
+    this.#mayHaveEnums ||= this.#hasUndecodable || Boolean(decoded.keyTypes ?? decoded.valueTypes)
+    if (this.#lacksField) return false
+    return !this.#mayHaveEnums || this.#equalities.every((each) => this.#lookups.hasSuccess(each))
+  }
+
+  get #lacksField(): boolean {
+    return !this.#hasUndecodable && this.#lookups.absentFields.length > 0
+  }
+
+  get lacksName(): boolean {
+    return this.#lacksField || this.#lookups.unknownSymbols.length > 0
+  }
+
+  /** @throws TypeError if {@link lacksName} */
+  check(): void {
+    if (this.#lacksField) this.#lookups.requireFields()
+    this.#lookups.requireSymbols()
+  }
+}
+
 /**
- * Reads a topic until it has seen each field that the filters name, usually in its first record. A misspelt field
- * would otherwise select no record or, with `!=`, all of them.
+ * Reads a topic until it has seen each field and each enum symbol that the filters name, usually in its first record.
+ * A misspelt one would otherwise select no record or, with `!=`, all of them.
  *
- * @throws UsageError if the ranges have records, and no record of their partitions has such a field
+ * @throws UsageError if the ranges have records, and no record of their partitions has such a field or symbol
  */
 export async function requireFields(
   selector: RecordSelector,
   { reader, ranges }: TopicRanges,
 ): Promise<void> {
-  const fields = selector.conditions
-    .filter(({ place }) => place === 'json' || place === 'key json')
-    .map((condition) => ({ ...condition, operator: 'exists' }) as const)
+  const fields = selector.conditions.filter(({ place }) => place === 'json' || place === 'key json')
   if (fields.length === 0) return
-  const lookups = new TypeMismatches()
-  const tests = fields.map((field) => recordFilter([field], lookups))
-  const obstacles = fields.map((field) => obstacleFinder([field]))
-  const endsSearch = ({ data, decoded }: DecodedRecord): boolean => {
-    for (const test of tests) test(data, decoded)
-    // A record that cannot be decoded may have the field, and the read reports it.
-    return lookups.absentFields.length === 0 || obstacles.some((find) => find(data, decoded, false))
-  }
+  const search = new NameSearch(fields)
+  const endsSearch = (record: DecodedRecord): boolean => search.add(record)
   const { brokers, topicId, options } = reader
   const scanOptions = { topicId, isolation: options.isolation, onDamage: skip }
   const isFoundIn = async (searched: readonly OffsetRange[]): Promise<boolean> => {
@@ -48,7 +92,7 @@ export async function requireFields(
     }
     return false
   }
-  if ((await isFoundIn(ranges)) || lookups.absentFields.length === 0) return
+  if ((await isFoundIn(ranges)) || !search.lacksName) return
   // The range of a periodic job can lack an optional field.
   const starts = await reader.offsetsAt(EARLIEST)
   const ends = await reader.offsetsAt(LATEST, options.isolation)
@@ -57,5 +101,5 @@ export async function requireFields(
     { topic, partition, from: to, to: offsetIn(ends, topic, partition) },
   ])
   if (await isFoundIn(others)) return
-  withUsageErrors('invalid filter', () => lookups.requireFields())
+  withUsageErrors('invalid filter', () => search.check())
 }

@@ -6,6 +6,7 @@ import { resumeCommand } from '../../../record-io/write/import-command.ts'
 import {
   NoOriginError,
   planResend,
+  type ResendPlan,
   type TargetSchemas,
 } from '../../../record-io/write/record-resend.ts'
 import { RecordSpool } from '../../../record-io/write/record-spool.ts'
@@ -16,12 +17,12 @@ import { openSchemaStore, type SchemaStore } from '../../context/schema-store.ts
 import { optionNames } from '../../parsing/options.ts'
 import { UsageError } from '../../parsing/usage.ts'
 import { cell } from '../../terminal/table.ts'
-import { guardedWrite } from './guarded-write.ts'
+import { beforeWrite, guardedWrite } from './guarded-write.ts'
 import type { resendOptions } from './options.ts'
 import { FILTER_OPTIONS, localSchemaOptions } from './options.ts'
 import { parseRange, type RecordRange, selectedTimes } from './record-range.ts'
 import { selectRecords } from './record-reader.ts'
-import { requiredBindings, subjectTest } from './subject-serializer.ts'
+import { assumptionCheck, requiredBindings, subjectTest } from './subject-serializer.ts'
 import type { TopicRanges } from './topic-ranges.ts'
 import { openSelection, readWhole } from './whole-selection.ts'
 
@@ -33,7 +34,14 @@ export async function resendRecords(call: ResendCall): Promise<CommandOutput> {
   const spool = new RecordSpool()
   const store = await openSchemaStore(call)
   try {
-    return await resendThrough(call, new ResendSelection(call.args[0]!, spool), store)
+    const warnings: string[] = []
+    const warn = (warning: string): void => {
+      warnings.push(warning)
+      call.notify(`warning: ${warning}`)
+    }
+    const selection = new ResendSelection(call.args[0]!, spool)
+    const plan = await beforeWrite(call, () => checkedPlan(call, selection, store, warn))
+    return await runPlan(call, plan, warnings)
   } finally {
     await store.formats.close()
     await spool.close()
@@ -48,22 +56,19 @@ async function targetSchemas(call: ResendCall, store: SchemaStore): Promise<Targ
         topic,
         binding: bindings.get(topic),
         hasSubject: subjectTest(call, store, topic),
+        checkAssumed: assumptionCheck(call, store, topic, false),
       }),
     formats: async () => store.formats,
   }
 }
 
-async function resendThrough(
+async function checkedPlan(
   call: ResendCall,
   selection: ResendSelection,
   store: SchemaStore,
-): Promise<CommandOutput> {
+  warn: (warning: string) => void,
+): Promise<ResendPlan> {
   const { brokers } = await call.kafka()
-  const warnings: string[] = []
-  const warn = (warning: string): void => {
-    warnings.push(warning)
-    call.notify(`warning: ${warning}`)
-  }
   const range = withTokenTimes(parseRange(call), call.value('resume'))
   const source = await openSource(call, range, warn)
   await readWhole(call, source, async () => {
@@ -92,6 +97,14 @@ async function resendThrough(
   if (plan.plainData.length > 0)
     throw withAdvice(new Error(plan.plainData[0]), 'To resend the bytes anyway, add --skip-schemas')
   plan.warnings.forEach(warn)
+  return plan
+}
+
+async function runPlan(
+  call: ResendCall,
+  plan: ResendPlan,
+  warnings: readonly string[],
+): Promise<CommandOutput> {
   const { targets } = plan
   const isDryRun = call.has('dry-run')
   if (!isDryRun) {

@@ -3,7 +3,6 @@
 import { ErrorCode, KafkaError } from '../../../../protocol/errors.ts'
 import { withAdvice } from '../../../../util/error-message.ts'
 import { shellOption } from '../../../../util/shell-quote.ts'
-import { findRecentRecord } from '../../../cluster-client/consumer/recent-record.ts'
 import type { RecordSource } from '../../../record-io/read/record-source.ts'
 import { PARTS, type Part } from '../../../record-io/schemas/schema-id-evidence.ts'
 import {
@@ -11,6 +10,7 @@ import {
   schemaSerializer,
 } from '../../../record-io/schemas/schema-serializer.ts'
 import {
+  type FileSchema,
   isFileSchema,
   type SchemaOverride,
   SchemaResolver,
@@ -26,6 +26,7 @@ import type { CommandContext } from '../../context/command.ts'
 import type { SchemaStore } from '../../context/schema-store.ts'
 import { ProjectBindingsError } from '../../discovery/project-bindings.ts'
 import { UsageError } from '../../parsing/usage.ts'
+import { findContradiction, recentRecord } from './cluster-evidence.ts'
 import type { SubjectCall } from './options.ts'
 import { protoPathError, schemaFileOption } from './schema-file-option.ts'
 
@@ -77,8 +78,26 @@ export async function commandResolver(
     binding: bindings?.get(topic),
     overrides,
     hasSubject: subjectTest(call, store, topic),
+    checkAssumed: assumptionCheck(call, store, topic, true),
   })
 }
+
+/** @param canSerialize whether the command has options that select a schema for writing */
+export const assumptionCheck =
+  (call: CommandContext, store: SchemaStore, topic: string, canSerialize: boolean) =>
+  async (schema: FileSchema, part: Part): Promise<void> => {
+    const { problem, subject } = (await findContradiction(call, store, topic, part, schema)) ?? {}
+    if (problem === undefined) return
+    const withSubject = subject
+      ? [`To serialize with that subject, add ${shellOption(`--${part}-subject`, subject)}`]
+      : []
+    const withFile = `To serialize with the file anyway, add ${shellOption(`--${part}-schema`, schema.file)}`
+    throw withAdvice(
+      new Error(problem),
+      ...(canSerialize ? [...withSubject, withFile] : []),
+      'To write the data unchanged, add --skip-schemas',
+    )
+  }
 
 export function requiredBindings(call: CommandContext): Promise<TopicBindings> {
   return call.topicBindings().catch((error: unknown) => {
@@ -120,9 +139,7 @@ export const subjectTest =
 
 /** Without a registry, only the topic's data shows that it has a schema. @throws Error */
 async function refuseSerializedTopic(call: CommandContext, topic: string): Promise<void> {
-  // A test's broker hides nothing, and would count this as a read of its output.
-  if (call.commandConfig() === undefined && (await call.findTestApi())) return
-  const record = await findRecentRecord((await call.kafka()).brokers, topic)
+  const record = await recentRecord(call, topic)
   const encoded = record && encodedData(record, 'value')
   if (encoded === undefined || hasSizeOfLong(encoded)) return
   if (!encoded.isInHeader && Number(encoded.schema) >= MAX_LIKELY_ID) return
@@ -167,6 +184,7 @@ export async function importSerializers(
     resolver: await commandResolver(call, store),
     formats: store.formats,
     open: (schema) => serializerOf(store, schema),
+    skip: 'add --skip-schemas',
     refuse: (problem, part, schema) => {
       const name = `--${part}-${isFileSchema(schema) ? 'schema' : 'subject'}`
       return withAdvice(

@@ -187,10 +187,15 @@ t.test('an import writes only the content that it has checked', async (t) => {
   const row = `{"text":"${'x'.repeat(988)}"}\n`
   const importWhile = async (change: (file: string) => void, ...flags: string[]) => {
     const [topic, file] = [newTopic(), fileWith(row.repeat(600))]
-    // The listener is added after the check, and before the write.
-    const result = await samsa(['import', topic, file, ...flags], {
-      onStopSignal: () => change(file),
-    })
+    // Each step adds a listener, and the topic is created between the check and the write.
+    let isChanged = false
+    const onStopSignal = (): void => {
+      if (isChanged || !broker.topics().includes(topic)) return
+      isChanged = true
+      change(file)
+    }
+    const result = await samsa(['import', topic, file, ...flags], { onStopSignal })
+    t.ok(isChanged)
     return { ...result, count: (await stored(topic)).length }
   }
   const truncate = (file: string) => truncateSync(file, 400 * row.length)

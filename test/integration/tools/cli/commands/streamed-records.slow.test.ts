@@ -169,7 +169,9 @@ t.test('produce resumes within a window, and compares only the written lines', a
   t.match(await produce(edited(3), '--resume', token), { exitCode: 0 })
   t.strictSame((await printed(topic, '%k:%s')).sort(), edited(3).sort())
   await samsa(['topics', 'alter', topic, '--partitions', '5'])
-  t.match(await produce(lines, '--resume', token), { exitCode: 1, stderr: /with 4 partitions/ })
+  t.match(await produce(lines, '--resume', token), { exitCode: 1, stderr: /is outdated/ })
+  const unmarked = token.replace(/^p\d+::/, '')
+  t.match(await produce(lines, '--resume', unmarked), { exitCode: 1, stderr: /with 4 partitions/ })
 })
 
 t.test('produce compares the lines of the windows that a token skips', async (t) => {

@@ -370,6 +370,160 @@ t.test('an export or a resend without any record of the schema is refused', asyn
   await t.rejects(command(broker, 'import', 'bare', backup), /without a schema id/)
 })
 
+const LONG_AVSC = file('long.avsc', '"long"')
+/** Each topic's stored keys and values are valid UTF-8. */
+const TEXT_LIKE = {
+  long: { keySchema: { file: LONG_AVSC }, records: [{ key: 25, value: 'a' }] },
+  text: { valueSchema: { file: FORMATS.string!.file }, records: [{ value: 'hello' }] },
+  events: { ...PLAIN_EVENTS, records: [{ value: { count: 2 } }] },
+}
+const hexRecords = async (broker: RunningBroker, topic: string) =>
+  (await broker.topic(topic).records()).map(({ keyBytes, valueBytes }) =>
+    [keyBytes, valueBytes].map((each) => each?.toString('hex')).join(),
+  )
+const jsonLines = (...rows: object[]): string =>
+  file('rows.jsonl', rows.map((row) => `${JSON.stringify(row)}\n`).join(''))
+
+t.test('every dump of stored records keeps its bytes', async (t) => {
+  await using broker = await startBroker({ ...START, seed: { topics: TEXT_LIKE } })
+  for (const [topic, { records: _, ...binding }] of Object.entries(TEXT_LIKE)) {
+    const [{ key, value }] = JSON.parse(
+      (await command(broker, 'records', topic, '--json'))[0]!,
+    ).records
+    const [exported] = await command(broker, 'export', topic)
+    const dumps = {
+      records: await command(broker, 'records', topic, '--json'),
+      consume: await command(broker, 'consume', topic, '-e', '--json'),
+      kcat: [
+        JSON.stringify({
+          topic,
+          partition: 0,
+          offset: 0,
+          tstype: 'create',
+          ts: 1e12,
+          key,
+          payload: value,
+        }),
+      ],
+      rpk: [JSON.stringify({ topic, key, value, timestamp: 1e12, partition: 0, offset: 0 })],
+      tail: [exported!.replace(',"partitionCount":1', '')],
+    }
+    const expected = await hexRecords(broker, topic)
+    for (const [name, lines] of Object.entries(dumps)) {
+      const path = file(`${topic}.jsonl`, `${lines.join('\n')}\n`)
+      const [result] = await command(broker, 'import', topic, path, '--json')
+      t.strictSame(JSON.parse(result!).warnings, [], 'no false alarm about schema ids')
+      await command(broker, 'seed', path)
+      await broker.seed({ topics: { [topic]: { ...binding, file: path } } })
+      const upload = { name: 'a.jsonl', base64: readFileSync(path, 'base64') }
+      await http(broker, `/console/api/topics/${topic}/import-file`, upload)
+      expected.push(...Array(4).fill(expected[0]))
+      t.strictSame(await hexRecords(broker, topic), expected, `${topic} from ${name}`)
+    }
+  }
+})
+
+t.test('a handwritten file is serialized, and one with two readings is refused', async (t) => {
+  await using broker = await startBroker({ ...START, seed: { topics: TEXT_LIKE } })
+  const row = (key: unknown) => ({ partition: 0, key, value: 'a', timestamp: 1e12 })
+  for (const rows of [
+    [row(2)],
+    [row('26'), row(null)],
+    [{ key: '2', partition: 0, value: 'a', timestamp: 1e12 }],
+  ])
+    await command(broker, 'import', 'long', jsonLines(...rows))
+  const written = ['32,61', '04,61', '34,61', ',61', '04,61']
+  t.strictSame(await hexRecords(broker, 'long'), written)
+
+  const mixed = jsonLines(row('2'), row('26'))
+  const problem = /some of its keys are already serialized with .*long.avsc/
+  await t.rejects(command(broker, 'import', 'long', mixed), problem)
+  await t.rejects(broker.seed({ topics: { long: { file: mixed } } }), problem)
+  const backup = file('backup.jsonl', '')
+  await command(broker, 'export', 'long', backup, '--num', '1')
+  await t.rejects(
+    command(broker, 'import', 'long', backup, '--key-schema', LONG_AVSC),
+    /and its keys are already serialized.*do not name a key schema/,
+  )
+  t.strictSame(await hexRecords(broker, 'long'), written)
+
+  const topics = { json: { valueSchema: { file: FORMATS.json!.file } } }
+  await broker.seed({ topics })
+  const rows = jsonLines({ ...row(null), value: { name: 'a' } }, { ...row(null), value: {} })
+  await t.rejects(command(broker, 'import', 'json', rows), /line 2/)
+})
+
+t.test('the output of samsa records warns only about schema ids that it has', async (t) => {
+  const schemas = { 'pay-value': { versions: [{ schema: '"int"' }] } }
+  const seed = { schemas, topics: { pay: { records: [{ value: 1 }] } } }
+  await using broker = await startBroker({ ...START, seed })
+  const dump = file('pay.json', (await command(broker, 'records', 'pay', '--json'))[0]!)
+  t.match((await command(broker, 'import', 'pay', dump, '--json'))[0], /includes no schemas/)
+})
+
+const statusAvsc = (...symbols: string[]) =>
+  record('Order', { s: ['null', { type: 'enum', name: 'Status', symbols }] })
+const STATUS_PROTO =
+  'syntax = "proto3"; enum S { OPEN = 0; PAID = 1; LOST = 2; } message O { S s = 1; }'
+
+t.test('a misspelt enum symbol is reported, and stops an export and a resend', async (t) => {
+  const schema = statusAvsc('OPEN', 'PAID', 'LOST')
+  const records = [{ value: { s: null } }, { value: { s: 'OPEN' } }, { value: { s: 'PAID' } }]
+  const poison = { value: bytes(0, 0, 0, 0, 99, 1) }
+  const topics = {
+    avro: { records },
+    proto: { valueSchema: { file: file('status.proto', STATUS_PROTO) }, records },
+    letters: { valueSchema: 'avro-value', records: [poison, ...records] },
+    target: {},
+  }
+  const schemas = { 'avro-value': { versions: [{ schema }] } }
+  await using broker = await startBroker({ ...START, seed: { schemas, topics } })
+  const problem =
+    /the enum s has no symbol PAYD in the records tested; its symbols: OPEN, PAID and LOST/
+  const conditions = [{ place: 'json', name: 's', operator: 'is not', text: 'PAYD' }]
+  for (const topic of ['avro', 'proto']) {
+    for (const filter of ['s=PAYD', 's!=PAYD']) {
+      const withFilter = [topic, '--filter', filter]
+      await t.rejects(command(broker, 'export', ...withFilter), problem)
+      await t.rejects(command(broker, 'resend', ...withFilter, '--to', 'target'), problem)
+    }
+    const page = `/console/api/topics/${topic}`
+    t.match(
+      (await http(broker, `${page}/messages`, { ...FIRST_PAGE, conditions })).mismatch,
+      problem,
+    )
+    await t.rejects(http(broker, `${page}/resend`, { conditions }), problem)
+    t.strictSame(
+      await command(broker, 'export', topic, '--filter', 's=LOST'),
+      [],
+      'an unused symbol',
+    )
+    await t.resolves(command(broker, 'export', topic, '--filter', 's!=null'))
+  }
+  await t.rejects(
+    samsa(broker, 'resend', 'letters', '--to', 'target', '--filter', 's!=PAYD'),
+    problem,
+  )
+  t.equal(await broker.topic('target').count(), 0)
+  assertMatch(t, (await samsa(broker, 'records', 'avro', '--filter', 's=PAYD')).notices, [problem])
+
+  await samsa(
+    broker,
+    'schemas',
+    'register',
+    'avro-value',
+    file('new.avsc', statusAvsc('OPEN', 'PAID', 'LOST', 'NEW')),
+  )
+  await broker.topic('avro').produce({ value: { s: 'NEW' } })
+  t.equal(
+    (await command(broker, 'export', 'avro', '--filter', 's=NEW')).length,
+    1,
+    'a later schema',
+  )
+  const older = await samsa(broker, 'export', 'avro', '--until', '2', '--filter', 's!=NEW')
+  t.equal(older.out.split('\n').length, 2, 'a range before that schema')
+})
+
 t.test("a later seed's null leaves the records of an earlier seed serialized", async (t) => {
   const schemas = { 'pay-value': { versions: [{ schema: '"int"' }] } }
   const seed = [
@@ -459,5 +613,15 @@ t.test(
     const [row] = (await http(broker, `${PAGE}/messages`, { ...FIRST_PAGE, columns })).rows
     t.equal(row.value.decoded.readable, text)
     t.strictSame(row.cells, ['2027-07-01', '1'])
+    for (const wanted of ['2027-07-01', '1969-12', '10:00:00.500', '21000']) {
+      const [found] = await command(broker, 'records', 'events', '--json', '--search', wanted)
+      t.equal(JSON.parse(found!).records.length, 1, wanted)
+      const conditions = [{ place: 'any', operator: 'contains', text: wanted }]
+      t.equal(
+        (await http(broker, `${PAGE}/messages`, { ...FIRST_PAGE, conditions })).rows.length,
+        1,
+      )
+    }
+    t.strictSame(await command(broker, 'consume', 'events', '-e', '--search', '2027-07-02'), [])
   },
 )

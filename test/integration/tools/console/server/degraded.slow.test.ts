@@ -58,7 +58,9 @@ t.test('a stopped import or resend reports its records, and can be resumed', asy
       error.message,
       new RegExp(`^The write was stopped \\(${count} of ${RECORDS} .* interruption`),
     )
-    await call(route, bodyOf(/resume token (\S+)/.exec(error.message)![1]))
+    const resumed = bodyOf(/resume token (\S+)/.exec(error.message)![1])
+    await call(route, resumed)
+    t.match((await call(route, resumed)).error.message, /token is outdated/)
     t.equal(await broker.topic(topic).count(), RECORDS)
   }
   await stopMidway('orders', 'topics/orders/import-file', (resume) => ({ ...FILE, resume }))

@@ -1,0 +1,48 @@
+// The evidence on how another cluster's topic is serialized, which can contradict the project file.
+
+import type { LogRecord } from '../../../../protocol/records/index.ts'
+import { findRecentRecord } from '../../../cluster-client/consumer/recent-record.ts'
+import { countFitting } from '../../../record-io/schemas/plain-data.ts'
+import type { Part } from '../../../record-io/schemas/schema-id-evidence.ts'
+import type { FileSchema } from '../../../record-io/schemas/topic-binding.ts'
+import { hasSubject } from '../../../record-io/schemas/topic-schemas.ts'
+import { RegistryError } from '../../../schema-registry/registry-error.ts'
+import type { CommandContext } from '../../context/command.ts'
+import type { SchemaStore } from '../../context/schema-store.ts'
+
+export interface Contradiction {
+  readonly problem: string
+  /** The topic's subject, if the cluster has one. */
+  readonly subject?: string
+}
+
+export async function recentRecord(
+  call: CommandContext,
+  topic: string,
+): Promise<LogRecord | undefined> {
+  // A test's broker hides nothing, and would count this as a read of its output.
+  if (call.commandConfig() === undefined && (await call.findTestApi())) return undefined
+  return findRecentRecord((await call.kafka()).brokers, topic)
+}
+
+/** Returns the evidence that a topic does not use the project's schema file. Unreadable data is no evidence. */
+export async function findContradiction(
+  call: CommandContext,
+  store: SchemaStore,
+  topic: string,
+  part: Part,
+  schema: FileSchema,
+): Promise<Contradiction | undefined> {
+  const claim = `the project names ${schema.file} for the ${part}s of topic ${topic}, without a schema id`
+  const subject = `${topic}-${part}`
+  try {
+    if ((await store.mayHaveSchemas()) && (await hasSubject(store.schemas, subject)))
+      return { problem: `${claim}, but this cluster has the subject ${subject}`, subject }
+  } catch (error) {
+    if (!(error instanceof RegistryError)) throw error
+  }
+  const record = await recentRecord(call, topic)
+  if (record === undefined || record[part] === null) return undefined
+  if ((await countFitting([record], part, schema, async () => store.formats)) > 0) return undefined
+  return { problem: `${claim}, but a recent ${part} on this cluster does not match that file` }
+}
