@@ -9,6 +9,7 @@ import { Tap } from '../../../src/tools/capture/tap/tap.ts'
 import { openTap } from '../../../src/tools/cli/commands/traffic/open-tap.ts'
 import { assertMatch } from '../../support/assert-match.ts'
 import { clientOf, producerOf, readAll, unique } from '../../support/clients/kafkajs.ts'
+import { findExchanges } from '../../support/find-exchanges.ts'
 
 const RECORDS = 60
 const PASSWORD = 'wonderland-secret'
@@ -87,8 +88,9 @@ t.test('clients authenticate through a TLS tap, also after a broker outage', asy
     const response = await fetch(new URL(`api/${path}`, page), { headers })
     return response.text()
   }
-  const { exchanges } = JSON.parse(
-    await request('exchanges?filter=api:SaslAuthenticate&limit=2000'),
+  const exchanges = await findExchanges(
+    async (path) => JSON.parse(await request(path)),
+    'filter=api:SaslAuthenticate',
   )
   t.ok(exchanges.length >= 2)
   const details = await Promise.all(

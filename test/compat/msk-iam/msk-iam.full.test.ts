@@ -1,6 +1,5 @@
 // @tools sandbox jdk maven msk-iam-java msk-iam-node msk-iam-python
 
-// AWS's libraries against the built command. The part runs in a private network namespace.
 import { execFileSync, spawn } from 'node:child_process'
 import { readdirSync, readFileSync, statSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
@@ -8,6 +7,8 @@ import { type Test, t } from '#tap'
 import type { JournalEntry } from '../../../src/index.ts'
 import type { ExchangeDetail } from '../../../src/tools/capture/views.ts'
 import { kill } from '../../support/clients/java.ts'
+// AWS's libraries against the built command. The part runs in a private network namespace.
+import { findExchanges } from '../../support/find-exchanges.ts'
 import { run } from '../../support/run.ts'
 import { MAIN, Samsa } from '../../support/samsa-command.ts'
 import { temporaryDirectory } from '../../support/teardown.ts'
@@ -148,7 +149,10 @@ async function assertNoLeak(t: Test, broker: Broker): Promise<void> {
   const { entries } = JSON.parse(await control('journal?api=SaslAuthenticate'))
   t.ok(entries.length > 0)
   for (const { request } of entries) t.strictSame(request, { authBytes: '[hidden]' })
-  const { exchanges } = JSON.parse(await view('exchanges?filter=api:SaslAuthenticate'))
+  const exchanges = await findExchanges(
+    async (path) => JSON.parse(await view(path)),
+    'filter=api:SaslAuthenticate',
+  )
   t.ok(exchanges.length > 0)
   for (const { number } of exchanges) {
     const text = await view(`exchanges/${number}`)

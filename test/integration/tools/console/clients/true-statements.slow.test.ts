@@ -4,6 +4,7 @@ import { ApiKey } from '../../../../../src/protocol/api-keys.ts'
 import type { BrokerDiagnosis } from '../../../../../src/tools/console/clients/routes.ts'
 import { assertMatch } from '../../../../support/assert-match.ts'
 import { safeDisconnect } from '../../../../support/clients/kafkajs.ts'
+import { findExchanges } from '../../../../support/find-exchanges.ts'
 import { startBroker, startCluster } from '../../../../support/full-waits.ts'
 import { joinBody } from '../../../../support/requests/group-requests.ts'
 import { until } from '../../../../support/until.ts'
@@ -100,9 +101,9 @@ for (const hasJournal of [false, true]) {
         ],
       )
       if (!hasJournal) return
-      const { exchanges } = await get<{ exchanges: { number: number }[] }>(
-        broker,
-        'exchanges?filter=client:other,none+error:NOT_LEADER_OR_FOLLOWER',
+      const exchanges = await findExchanges(
+        (path) => get(broker, path),
+        'filter=client:other,none+error:NOT_LEADER_OR_FOLLOWER',
       )
       const { story } = await get<{ story: { causes: string[] } }>(
         broker,

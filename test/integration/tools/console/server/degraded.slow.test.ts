@@ -10,6 +10,7 @@ import { route } from '../../../../../src/tools/http/route.ts'
 import { Router } from '../../../../../src/tools/http/router.ts'
 import { assertMatch } from '../../../../support/assert-match.ts'
 import { kafkaAt } from '../../../../support/client/kafka-fixture.ts'
+import { findExchanges } from '../../../../support/find-exchanges.ts'
 import { until } from '../../../../support/until.ts'
 
 // biome-ignore lint/suspicious/noExplicitAny: the tests read the responses of many routes
@@ -279,8 +280,8 @@ t.test('a saved capture does not attribute an injected error to its typical caus
   const saved = await fetch(`${broker.controlUrl}/console/api/exchanges.pcapng`)
   const base64 = Buffer.from(await saved.arrayBuffer()).toString('base64')
   const { file } = await call('exchanges/open', { base64 })
-  const { exchanges } = await call(`exchanges?file=${file}&filter=error:*`)
-  const { story } = await call(`exchanges/${exchanges[0].number}?file=${file}`)
+  const exchanges = await findExchanges(call, `file=${file}&filter=error:*`)
+  const { story } = await call(`exchanges/${exchanges[0]!.number}?file=${file}`)
   t.match(story.text, /NOT_LEADER_OR_FOLLOWER/)
   t.notMatch(story.causes.join(), /Typical/)
 })
