@@ -207,7 +207,7 @@ t.test('finds what the table shows, in every form of a key', async (t) => {
   await page.goto(`${own.consoleUrl}#/topics/people`)
   const rows = page.getByRole('grid').locator('[aria-rowindex]')
   const found = (count: number) =>
-    page.getByText(new RegExp(`Found ${count} in.*complete`)).waitFor()
+    page.getByText(new RegExp(`Found ${count} in.*Search complete`)).waitFor()
   await page.getByLabel('Text', { exact: true }).fill('김')
   await found(2)
   await page.getByLabel('Search in').selectOption('value')

@@ -36,7 +36,7 @@ t.test("the topic list and a topic's page name the writers and readers", async (
     .getByText(/Covers the Kafka clients of the last .*, since the broker started/)
     .waitFor()
   t.strictSame(await cellsOf('orders'), ['<b>checkout', 'billing'])
-  t.strictSame(await cellsOf('unused'), ['not since the start', 'none'])
+  t.strictSame(await cellsOf('unused'), ['no client since the start', 'none'])
   const wire = WireClient.to(broker.bootstrapServers)
   const request = fetchBody(11, { topic: 'unused' }, [{}], { maxWaitMs: 0 })
   await wire.send(ApiKey.Fetch, 11, request, { clientId: 'tail' })

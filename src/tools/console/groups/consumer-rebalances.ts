@@ -53,6 +53,8 @@ interface Round {
   readonly steps: Step[]
   readonly before: Assignments
   readonly causes: string[]
+  /** The members that have started without partitions. */
+  readonly joined: Set<string>
   after: Assignments
 }
 
@@ -130,6 +132,8 @@ class Group {
     if (isNew || (isJoin && memberEpoch > JOINING)) round.generation = memberEpoch
     const { memberId, cause } = step ?? { memberId: memberIdOf(exchange) }
     if (cause !== undefined && !round.causes.includes(cause)) round.causes.push(cause)
+    round.causes.push(...this.#removeFormerOwners(memberId))
+    if (isJoin) round.joined.add(memberId)
     round.steps.push(
       step ?? {
         exchange,
@@ -140,6 +144,20 @@ class Group {
       },
     )
     round.after = this.#assignments()
+  }
+
+  /** A partition is assigned only after its owner has released it, or has been removed. @returns the causes */
+  #removeFormerOwners(ownerId: string): readonly string[] {
+    const owned = new Set(this.#members.get(ownerId)?.assigned)
+    const causes: string[] = []
+    for (const [memberId, member] of this.#members) {
+      if (memberId === ownerId || !member.assigned?.some((each) => owned.has(each))) continue
+      member.assigned = []
+      if (this.finalMs.get(memberId)! > member.lastMs) continue
+      this.#members.delete(memberId)
+      causes.push(`${this.names.get(memberId)} was no longer a member.`)
+    }
+    return causes
   }
 
   /** Registers a member that joined before the capture started. Returns true if its heartbeat changes nothing. */
@@ -236,30 +254,33 @@ class Group {
     return epoch === undefined ? change : `${epoch}, and ${change}`
   }
 
-  #begin({ atMs }: Heartbeat, step: Step | undefined): void {
+  #begin(exchange: Heartbeat, step: Step | undefined): void {
     const round: Round = {
       generation: undefined,
       steps: [],
       causes: [],
+      joined: new Set(),
       before: this.#before,
       after: new Map(),
     }
-    if (step?.cause === undefined) round.causes.push(...this.#implicitCauses(atMs))
+    round.causes.push(...this.#removeSilentMembers(exchange))
+    if (step?.cause === undefined && round.causes.length === 0 && this.rounds.length > 0) {
+      round.causes.push(
+        'The coordinator started a new epoch. The captured requests do not show why.',
+      )
+    }
     this.rounds.push(round)
   }
 
-  /** Explains a new group epoch that no request caused. */
-  #implicitCauses(nowMs: number): readonly string[] {
+  /** @returns the causes */
+  #removeSilentMembers(exchange: Heartbeat): readonly string[] {
+    const nowMs = exchange.atMs
     const gone = [...this.#members].filter(([memberId, { lastMs, intervalMs }]) => {
+      if (memberId === memberIdOf(exchange)) return false
       const mayHaveContinued = lastMs <= this.evictedUntilMs && this.finalMs.get(memberId)! > lastMs
       return !mayHaveContinued && nowMs - lastMs > MAX_MISSED_HEARTBEATS * intervalMs
     })
     for (const [memberId] of gone) this.#members.delete(memberId)
-    if (gone.length === 0) {
-      return this.rounds.length === 0
-        ? []
-        : ['The coordinator started a new epoch. The captured requests do not show why.']
-    }
     return gone.map(([memberId, { lastMs }]) => {
       const name = this.names.get(memberId)
       if (lastMs <= this.evictedUntilMs) return `The capture has no further heartbeat from ${name}.`
@@ -310,7 +331,7 @@ function rebalanceOf(round: Round, names: ReadonlyMap<string, string>): Rebalanc
           before: before.has(memberId) ? before.get(memberId) : [],
           after: after.has(memberId) ? after.get(memberId) : [],
           retained:
-            before.has(memberId) && after.has(memberId)
+            before.has(memberId) && after.has(memberId) && !round.joined.has(memberId)
               ? intersection(before.get(memberId), after.get(memberId))
               : [],
         }),

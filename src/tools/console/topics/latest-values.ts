@@ -18,6 +18,8 @@ export type ListedRecords = Of<typeof ListedRecords>
 export interface LatestValues {
   readonly only: ListedRecords
   readonly keyCount: number
+  /** Whether some records could not be read. The warnings name them. */
+  readonly hasGaps: boolean
   readonly warnings: readonly string[]
 }
 
@@ -56,6 +58,7 @@ export async function latestValues(
       offsets: Object.fromEntries(lists.map(([partition, each]) => [partition, each.join()])),
     },
     keyCount: lists.reduce((sum, [, offsets]) => sum + offsets.length, 0),
+    hasGaps: warnings.length > 0,
     warnings: [...warnings, ...latest.warnings()],
   }
 }

@@ -4,6 +4,9 @@ import type { FetchedPartition } from './sent-records.ts'
 import { summarizeRecords } from './sent-records.ts'
 
 /** The value of an offset or a time before its event. */
+/** A longer time in ms between two deliveries is a pause. It exceeds the default commit interval. */
+const PAUSE_MS = 10_000
+
 export const NEVER = -1
 /** Number of deliveries of one offset that count as a loop. */
 export const LOOP_DELIVERIES = 5
@@ -23,6 +26,9 @@ export class ReadHistory {
   deliveredOffset = NEVER
   deliveredMs = NEVER
   firstDeliveredMs = NEVER
+  /** The time and the fetch offset of the latest delivery that followed a pause. */
+  resumedMs = NEVER
+  resumedOffset = NEVER
   /** The offset to which the consumer last returned, and the number of times that it did. */
   repeatedOffset = NEVER
   repeats = 0
@@ -129,6 +135,10 @@ export class ReadHistory {
     this.#deliveredEndOffset = endOffset
     if (this.fetchOffset <= this.deliveredOffset) this.#addRepeat(nowMs)
     if (this.firstDeliveredMs === NEVER) this.firstDeliveredMs = nowMs
+    if (nowMs - this.deliveredMs >= PAUSE_MS && this.fetchOffset > this.deliveredOffset) {
+      this.resumedMs = nowMs
+      this.resumedOffset = this.fetchOffset
+    }
     this.deliveredOffset = this.fetchOffset
     this.deliveredMs = nowMs
     this.#isListed = false

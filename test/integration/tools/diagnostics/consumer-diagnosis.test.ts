@@ -67,6 +67,22 @@ t.test('a commit that is one too low outlasts its consumer', async (t) => {
   ])
 })
 
+t.test('the time without a commit excludes an idle period', async (t) => {
+  const broker = await start(t)
+  const client = await new Client(broker, 'billing').join()
+  const isNotedAfter = async (ms: number, fetchOffset: number): Promise<boolean> => {
+    historyOf(broker).advance(ms)
+    await client.fetch(fetchOffset)
+    const { notes } = await diagnoseLater(broker)
+    return notes.some(({ rule }) => rule === 'not-committing')
+  }
+  await client.consume(0, END)
+  t.notOk(await isNotedAfter(100_000, END))
+  await broker.topic('a').produce('new')
+  t.notOk(await isNotedAfter(0, END), 'the record has just arrived')
+  t.ok(await isNotedAfter(100_000, END + 1))
+})
+
 t.test('an unowned partition outlasts its group, until another group reads it', async (t) => {
   const broker = await start(t)
   const subscribing = (metadata: Buffer) => ({

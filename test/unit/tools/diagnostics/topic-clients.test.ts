@@ -15,7 +15,7 @@ function reader(group: string | null, client: string, isActive: boolean): TopicR
 t.test('readers are merged, and sorted by activity, kind and name', async (t) => {
   const readers = mergeReaders([
     reader(null, 'b', false),
-    reader('z', 'y', false),
+    reader('z', 'w', false),
     reader(null, 'c', true),
     reader('z', 'x', true),
     { ...reader(null, 'a', false), possibleGroups: ['g', 'h'] },
@@ -26,7 +26,7 @@ t.test('readers are merged, and sorted by activity, kind and name', async (t) =>
     readers.map((each) => `${readerName(each)}: ${readerDetails(each, [each])}`),
     [
       'm: client x',
-      'z: clients x and y',
+      'z: clients x and w',
       'c: no known group',
       'b: client b; inactive',
       'a: possible groups: g and h; inactive',

@@ -79,7 +79,9 @@ export function Messages({ topic, detail, place, kafka }: MessagesProps) {
       <TimeRangeStatus times={times} onClear={position.clearTimes} />
       <QueryStatus value={run} error={error} />
       {isLatest && <LatestStatus {...latest} />}
-      {run && hasStatus && <SearchStatus {...messages} run={run} hasGaps={gaps.length > 0} />}
+      {run && hasStatus && (
+        <SearchStatus {...messages} run={run} hasGaps={latest.value?.hasGaps ?? false} />
+      )}
       {run && !isSearch(selection) && <Warnings warnings={run.warnings} />}
       {isEmpty && <NoRecords times={times} />}
       {run && !isEmpty && (

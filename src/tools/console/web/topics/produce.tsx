@@ -309,7 +309,12 @@ function HeaderFields({ headers, onChange }: HeaderFieldsProps) {
       ))}
       <button
         type="button"
-        onClick={() => onChange([...headers, { name: '', value: { kind: 'text', text: '' } }])}
+        onClick={({ currentTarget: button }) => {
+          onChange([...headers, { name: '', value: { kind: 'text', text: '' } }])
+          requestAnimationFrame(() =>
+            button.previousElementSibling?.querySelector('input')?.focus(),
+          )
+        }}
       >
         Add a header
       </button>

@@ -109,7 +109,11 @@ function Writers({
 }) {
   if (writers === null) return <span class="aside">unknown</span>
   if (writers.length === 0) {
-    return <span class="aside">{since === 'start' ? 'not since the start' : 'not recently'}</span>
+    return (
+      <span class="aside">
+        {since === 'start' ? 'no client since the start' : 'no recent client'}
+      </span>
+    )
   }
   const items = writers.map((writer) => (
     <span key={writer.client} title={`${writer.client} (${writerDetails(writer)})`}>

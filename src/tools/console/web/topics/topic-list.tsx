@@ -80,7 +80,7 @@ export function TopicList({ search }: { search: string }) {
         <EmptyState title={search === '' ? 'No topics yet' : `No topics match "${search}"`}>
           {search === '' && (
             <p>
-              <GlossaryText text="Create a topic here, or produce to one to create it automatically." />
+              <GlossaryText text="Create a topic here, or with a Kafka client." />
             </p>
           )}
         </EmptyState>

@@ -44,8 +44,7 @@ export function* idleMembers(evidence: Evidence): Iterable<SubjectFinding> {
       (reader, place) =>
         !isPaused(reader, nowMs) &&
         !isHeldBack(reader, place) &&
-        reader.read.deliveredOffset >= 0 &&
-        nowMs - reader.read.firstDeliveredMs >= STALL_MS,
+        nowMs - uncommittedSinceMs(reader, place) >= STALL_MS,
     )
     const idleMs = nowMs - Math.max(progressMs, joinedMs)
     if (uncommitted.length > 0 && idleMs >= STALL_MS) {
@@ -53,6 +52,14 @@ export function* idleMembers(evidence: Evidence): Iterable<SubjectFinding> {
       yield about(groupSubject(groupId), finding('not-committing', text, links))
     }
   }
+}
+
+/** Returns the time since which a consumer has had uncommitted records; infinite if it has none. */
+function uncommittedSinceMs({ read }: Reader, place: ConsumedPartition): number {
+  const committed = place.committed ?? -1
+  if (read.deliveredOffset < 0 || committed >= read.nextOffset) return Number.POSITIVE_INFINITY
+  // An idle consumer has had nothing to commit.
+  return Math.max(read.firstDeliveredMs, committed >= read.resumedOffset ? read.resumedMs : 0)
 }
 
 /** A commit is more exact than a fetch, because a consumer can stop within a batch. */

@@ -2,22 +2,22 @@ import { readerName, type TopicReader } from './model.ts'
 
 /** Merges the reports about one topic's readers, by group or else by client id. */
 export function mergeReaders(reports: readonly TopicReader[]): readonly TopicReader[] {
-  const merged = new Map<string, TopicReader>()
-  for (const reader of reports) {
-    const key = `${reader.group === null ? 'client' : 'group'} ${readerName(reader)}`
-    const known = merged.get(key) ?? reader
-    merged.set(key, {
-      group: reader.group,
-      clients: union(known.clients, reader.clients),
-      possibleGroups: union(known.possibleGroups, reader.possibleGroups),
-      isActive: known.isActive || reader.isActive,
-    })
-  }
-  return [...merged.values()].sort(byRelevance)
+  const keyOf = (reader: TopicReader): string =>
+    `${reader.group === null ? 'client' : 'group'} ${readerName(reader)}`
+  return [...Map.groupBy(reports, keyOf).values()].map(merge).sort(byRelevance)
 }
 
-const union = (a: readonly string[], b: readonly string[]): readonly string[] =>
-  [...new Set([...a, ...b])].sort()
+function merge(reports: readonly TopicReader[]): TopicReader {
+  const clientsOf = (some: readonly TopicReader[]) => some.flatMap(({ clients }) => clients).sort()
+  const active = reports.filter(({ isActive }) => isActive)
+  return {
+    group: reports[0]!.group,
+    // Former clients come last, because a short list omits them.
+    clients: [...new Set([...clientsOf(active), ...clientsOf(reports)])],
+    possibleGroups: [...new Set(reports.flatMap(({ possibleGroups }) => possibleGroups))].sort(),
+    isActive: active.length > 0,
+  }
+}
 
 /** Active readers come first, and groups precede other consumers. */
 function byRelevance(a: TopicReader, b: TopicReader): number {

@@ -1,5 +1,6 @@
 import type { Mutex } from '../../../../util/mutex.ts'
 import { Done } from '../../../admin/models.ts'
+import { NotRunningError } from '../../../diagnostics/local-broker.ts'
 import { HttpError, notFound, withBadRequestErrors } from '../../../http/http-error.ts'
 import { type Route, route } from '../../../http/route.ts'
 import { integer, number, object, oneOf, text } from '../../../http/schema.ts'
@@ -7,6 +8,17 @@ import type { ClusterBroker, RunningCluster } from '../../api/running-cluster.ts
 import type { ControlContext } from '../context.ts'
 import { BrokerModel, Brokers } from '../models.ts'
 import { timeoutMs, withDisconnectSignal, withTimeoutResponse } from './waits.ts'
+
+/** @throws HttpError with the cause, such as a full disk or a port that is in use */
+async function startBroker(broker: ClusterBroker): Promise<void> {
+  try {
+    await broker.start()
+  } catch (cause) {
+    if (cause instanceof NotRunningError) throw cause
+    const message = `Broker ${broker.nodeId} cannot start: ${(cause as Error).message}. Remove the cause, such as an injected fault, and start it again`
+    throw new HttpError(409, 'CANNOT_START', message, undefined, { cause })
+  }
+}
 
 /** Broker operations, by the last path segment. */
 const CHANGES = {
@@ -16,11 +28,7 @@ const CHANGES = {
     'Stop a broker without a controlled shutdown, as if it were killed',
     (b) => b.kill(),
   ],
-  start: [
-    'startBroker',
-    'Start a stopped broker on the same port, with its data',
-    (b) => b.start(),
-  ],
+  start: ['startBroker', 'Start a stopped broker on the same port, with its data', startBroker],
   pause: ['pauseBroker', "Suspend a broker's network traffic", (b) => b.pause()],
   resume: ['resumeBroker', 'Resume a paused broker', (b) => b.resume()],
 } satisfies Record<string, [string, string, (broker: ClusterBroker) => Promise<void> | void]>

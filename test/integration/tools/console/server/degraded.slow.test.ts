@@ -109,11 +109,16 @@ t.test(
       t.equal((await call(path)).error, undefined, path)
     assertMatch(t, (await page()).warnings, [/^The records of orders-1 could not be read/])
     t.strictSame(await call('topics', { name: 'new', replicas: 2 }), {})
+    await call(`/brokers/${nodeId}/stop`, {})
+    t.match((await call(`/brokers/${nodeId}/start`, {})).error, {
+      code: 'CANNOT_START',
+      message: /ENOSPC/,
+    })
 
     cluster.faults.diskFull()
     for (const partition of [0, 2])
       await call('topics/orders/records', { records: [{ partition }] })
-    await until(() => cluster.brokers.every(({ state }) => state === 'failed'))
+    await until(() => cluster.brokers.every(({ state }) => state !== 'running'))
     t.equal((await call('topics')).error.code, 'BROKER_FAILED')
   },
 )

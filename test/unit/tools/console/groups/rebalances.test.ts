@@ -182,6 +182,32 @@ t.test('reconstructs consumer protocol rebalances from heartbeats', async (t) =>
   )
 })
 
+t.test('a member that the coordinator has removed owns no partitions', async (t) => {
+  const { address, rebalances } = await start(t)
+  const client = WireClient.to(address)
+  t.teardown(() => client.close())
+  await client.send(ApiKey.FindCoordinator, 4, { keyType: 0, coordinatorKeys: ['billing'] })
+  const fields = { groupId: 'billing', rebalanceTimeoutMs: 60_000, topicPartitions: [] }
+  const join = (memberId: string) =>
+    until(async () => {
+      const body = { ...fields, memberId, memberEpoch: 0, subscribedTopicNames: ['orders'] }
+      const result = await client.send(ApiKey.ConsumerGroupHeartbeat, 1, body, {
+        clientId: memberId,
+      })
+      return result.kind === 'response' && (result.body as { errorCode: number }).errorCode === 0
+    })
+  await join('a')
+  await client.send(ApiKey.LeaveGroup, 5, { groupId: 'billing', members: [{ memberId: 'a' }] })
+  await join('b')
+  assertMatch(t, rebalances()[0], {
+    causes: ['b joined.', 'a was no longer a member.'],
+    members: [
+      { name: 'a', fate: 'left', retained: [] },
+      { name: 'b', fate: 'came', after: { length: 4 } },
+    ],
+  })
+})
+
 t.test('names a rejoin, a changed subscription and a departure as causes', async (t) => {
   // Rebalances that start at the same time are also listed newest first.
   const { address, rebalances } = await start(t, () => 1000)
