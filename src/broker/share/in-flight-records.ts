@@ -305,7 +305,7 @@ function ownershipError(run: Run, memberId: string): string | undefined {
     : 'The offset cannot be acknowledged. The offset is not acquired.'
 }
 
-const NEVER_DELIVERED = 'has not been delivered'
+const NEVER_DELIVERED = 'the current leader has not delivered'
 
 /** Describes a run that a member cannot acknowledge. */
 function describeState({ state, isChanging, deliveryCount }: Run): string {

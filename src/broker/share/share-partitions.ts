@@ -166,7 +166,9 @@ export class SharePartitions {
     if (partition === undefined) {
       const { UNKNOWN_TOPIC_OR_PARTITION: code } = ErrorCode
       const reason = otherReason(
-        'no member of the group has fetched the partition from this leader',
+        replica.isLeader
+          ? 'the member holds no records of the partition: it has acquired none from this leader, or its session has ended'
+          : "this broker is not the partition's leader, and a leader change releases the acquired records",
       )
       throw new RejectionError(code, reason, errorText(code))
     }

@@ -64,7 +64,10 @@ export function validateOffsetCommit<Member extends ModernMember>(
   return (topic, topicId, partition) => {
     const assignedAt = rules.assignedAt(member, topic, topicId, partition)
     if (assignedAt === undefined)
-      throw stale(hasEpochs, `${topic}-${partition} is not assigned to the member`)
+      throw stale(
+        hasEpochs,
+        `${epoch} precedes the current epoch ${member.memberEpoch}, and ${topic}-${partition} is not assigned to the member`,
+      )
     if (epoch < assignedAt) {
       throw stale(
         hasEpochs,

@@ -3,10 +3,10 @@ import type { FetchPosition } from './fetch-position.ts'
 import type { FetchedPartition } from './sent-records.ts'
 import { summarizeRecords } from './sent-records.ts'
 
-/** The value of an offset or a time before its event. */
 /** A longer time in ms between two deliveries is a pause. It exceeds the default commit interval. */
 const PAUSE_MS = 10_000
 
+/** The value of an offset or a time before its event. */
 export const NEVER = -1
 /** Number of deliveries of one offset that count as a loop. */
 export const LOOP_DELIVERIES = 5
@@ -20,6 +20,8 @@ export class ReadHistory {
   succeededMs = NEVER
   /** The last offset that failed with OFFSET_OUT_OF_RANGE. {@link startOffset} follows it. */
   outOfRangeOffset = NEVER
+  /** The offset at which it continued after that. */
+  resetOffset = NEVER
   /** The number of records in the responses, including repeated ones. See {@link summarizeRecords}. */
   deliveredRecords = 0
   /** The fetch offset of the latest response with records. */
@@ -99,6 +101,7 @@ export class ReadHistory {
     const offset = this.fetchOffset
     if (this.startOffset === NEVER || this.succeededMs === NEVER) this.startOffset = offset
     else if (offset < this.#previousOffset || offset > this.nextOffset) this.seekOffset = offset
+    if (this.outOfRangeOffset !== NEVER && this.resetOffset === NEVER) this.resetOffset = offset
     this.omittedMs = NEVER
     this.#isListed = true
     this.#previousOffset = offset
@@ -110,7 +113,8 @@ export class ReadHistory {
   responded(fetched: FetchedPartition, nowMs: number): void {
     if (fetched.errorCode === ErrorCode.OFFSET_OUT_OF_RANGE) {
       this.outOfRangeOffset = this.fetchOffset
-      this.startOffset = NEVER
+      this.resetOffset = NEVER
+      if (this.deliveredRecords === 0) this.startOffset = NEVER
       this.position.outOfRange()
     }
     if (fetched.errorCode) return

@@ -30,7 +30,7 @@ export const common: FieldTexts = {
   currentLeaderEpoch:
     'The leader epoch known to the sender. The broker returns an error on a mismatch, which fences stale clients and stale leaders. -1 skips the check.',
   currentLeader:
-    'The current partition leader. Present if this broker is not the leader, which saves the client a Metadata request.',
+    'The current partition leader, which saves the client a Metadata request. It is valid after NOT_LEADER_OR_FOLLOWER, and in Fetch also after FENCED_LEADER_EPOCH.',
   'currentLeader.leaderId': 'The broker id of the current leader, or -1 if unknown.',
   nodeEndpoints: 'The endpoints of the brokers in `currentLeader`.',
   replicaNodes: 'The broker ids of the replicas. The first is the preferred leader.',

@@ -105,7 +105,7 @@ export const groups: RuleChapter = {
       apis: ['ShareFetch', 'ShareAcknowledge'],
       text: [
         'A ShareFetch with epoch 0 opens a session, and must have no acknowledgements. Each later ShareFetch or ShareAcknowledge increases the same epoch by 1, and -1 closes the session. After INVALID_SHARE_SESSION_EPOCH or SHARE_SESSION_NOT_FOUND, start again with epoch 0.',
-        'A session also ends when the connection that opened it closes. The end of a session releases its records. Leaving the group with ShareGroupHeartbeat releases nothing.',
+        'A session also ends when the connection that opened it closes. The end of a session releases its records, unless a new epoch 0 has replaced it. Leaving the group with ShareGroupHeartbeat releases nothing.',
         'Fetch a partition only after a heartbeat has assigned it. Until the group has had that assignment, the error is UNKNOWN_SERVER_ERROR. With `share.auto.offset.reset=latest`, the first ShareFetch fixes the start, so records that are written between the assignment and that request are skipped.',
         'The response has whole batches. Deliver only the offsets in `acquiredRecords`.',
       ],

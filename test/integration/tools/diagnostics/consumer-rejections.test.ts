@@ -8,6 +8,7 @@ import { describeExchange } from '../../../../src/tools/capture/explain/story/st
 import type { Instruments } from '../../../../src/tools/embedded/nodes/instruments.ts'
 import { assertMatch, containing } from '../../../support/assert-match.ts'
 import { type Body, Fixture } from '../../../support/broker-fixture.ts'
+import { commandLine } from '../../../support/command-line.ts'
 import { diagnoseLater } from '../../../support/problems.ts'
 import { ShareMember } from '../../../support/share-member.ts'
 import { until } from '../../../support/until.ts'
@@ -289,6 +290,22 @@ const SINGLE_ERRORS: typeof MISTAKES = [
     },
   ],
   [
+    'an acknowledgement without a record',
+    'the member holds no records of the partition',
+    async ({ client, shareFetch }) => {
+      await shareFetch({ shareSessionEpoch: 0, topics: [] })
+      const { topics } = await client.request('Metadata', 12, { topics: [{ name: 'jobs' }] })
+      const acknowledgementBatches = [{ firstOffset: 0, lastOffset: 0, acknowledgeTypes: [ACCEPT] }]
+      const partitions = [{ partitionIndex: 0, acknowledgementBatches }]
+      await client.request('ShareAcknowledge', 2, {
+        groupId: 'workers',
+        memberId: 'anna',
+        shareSessionEpoch: 1,
+        topics: [{ topicId: topics[0].topicId, partitions }],
+      })
+    },
+  ],
+  [
     'a classic member that has left',
     'because a LeaveGroup request named it',
     async ({ client }) => {
@@ -341,6 +358,59 @@ for (const [name, send] of Object.entries(OTHER_GROUP_TYPE)) {
     ])
   })
 }
+
+t.test('a used instance id is not blamed on two running consumers', async (t) => {
+  const stage = await setUp(t)
+  for (const memberId of ['bo', 'cy']) await heartbeat(stage, { memberId, instanceId: 'one' })
+  assertMatch(t, (await diagnoseLater(stage.broker)).problems, [
+    { title: 'Instance id is still in use', cause: /epoch -2/ },
+  ])
+})
+
+t.test('a recreated topic is named with its new id, and its consumer gets no note', async (t) => {
+  const stage = await setUp(t)
+  const { broker, client, fixture, fetch } = stage
+  await heartbeat(stage, {})
+  await client.request('DeleteTopics', 4, { topicNames: ['jobs'], timeoutMs: 9000 })
+  await fixture.createTopic('jobs')
+  await fetch()
+  const { recentFailures, notes } = await diagnoseLater(broker)
+  assertMatch(t, recentFailures, [{ detail: /was deleted, and created again with the id \S{22}$/ }])
+  t.notOk(notes.some(({ rule }) => rule === 'no-assignment'))
+})
+
+t.test('an offset out of range does not change where a consumer started', async (t) => {
+  const { broker, fetch } = await setUp(t)
+  for (const fetchOffset of [0, 99, 4]) await fetch({}, { fetchOffset })
+  t.match(JSON.stringify((await diagnoseLater(broker)).activity), /start offset 0, received 4/)
+})
+
+t.test(
+  'doctor uses --control beside an address, and names the session config of the group',
+  async (t) => {
+    const config = {
+      'group.consumer.min.session.timeout.ms': '200',
+      'group.consumer.session.timeout.ms': '200',
+      'group.consumer.min.heartbeat.interval.ms': '50',
+      'group.consumer.heartbeat.interval.ms': '50',
+    }
+    const fixture = await Fixture.start(t, { seed, config, controlPort: 0 })
+    const { bootstrapServers, controlUrl } = fixture.broker
+    const client = fixture.client('shop')
+    await until(async () => (await heartbeat({ client } as Stage, {})).errorCode === 0)
+    const problem = await until(async () => {
+      const { problems } = await commandLine(t).run([
+        'doctor',
+        '-b',
+        bootstrapServers,
+        '--control',
+        controlUrl!,
+      ])
+      return problems.find(({ rule }: { rule: string }) => rule === 'session-expired')
+    })
+    t.match(problem.remedy, /group config `consumer.session.timeout.ms`/)
+  },
+)
 
 t.test('each topic id of a Fetch has its own reason', async (t) => {
   const { broker, client } = await setUp(t)

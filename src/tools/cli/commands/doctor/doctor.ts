@@ -50,8 +50,9 @@ interface DoctorReport extends Diagnosis {
 }
 
 export async function runDoctor(call: DoctorCall): Promise<CommandOutput> {
-  const usesControl =
-    call.value('bootstrap') === undefined && hasControlUrl(call.value('control'), call.environment)
+  // An option comes before the variable.
+  const environment = call.value('bootstrap') === undefined ? call.environment : {}
+  const usesControl = hasControlUrl(call.value('control'), environment)
   const selectors = SELECTOR_KINDS.flatMap((kind) =>
     call.values(kind).map((name) => ({ kind, name })),
   )
@@ -82,7 +83,11 @@ function remainingReactionMs({ problems, recentFailures }: Diagnosis): number {
 async function diagnoseByUrl(call: CommandContext): Promise<DoctorReport> {
   const url = `${controlUrl(call.value('control'), call.environment)}${CONSOLE_PATH}/`
   const broker = await findBrokerByConsole(url, call.environment)
-  const found = await fetchDiagnosis(broker?.state.consoleUrl ?? url, call, commandTarget(call))
+  const found = await fetchDiagnosis(
+    broker?.state.consoleUrl ?? url,
+    call,
+    commandTarget(call, call.value('bootstrap')),
+  )
   if (found === undefined)
     throw new Error(`no samsa console with a diagnosis is reachable at ${url}`)
   const { brokers, isQuorumLost, ...diagnosis } = found

@@ -49,6 +49,7 @@ import {
   FORMER_LEADER_EPOCH,
   REPEATED_NONCE,
   UNKNOWN_ID,
+  UNRELEASED_INSTANCE,
 } from './rejection-advice.ts'
 
 /** A transient error is a problem once it has recurred for this time, in ms. */
@@ -82,6 +83,8 @@ export interface ListedFailure {
 export function listFailures(evidence: Evidence): readonly ListedFailure[] {
   return evidence.history.failures.flatMap((failure) => {
     const { connection, api = null, error = null, count, lastMs, sinceMs } = failure
+    // The commands request the offsets from every broker.
+    if (connection.clientId === COMMAND_CLIENT_ID && api === 'ListOffsets') return []
     const isResolved = resolve(failure, evidence)
     // Most clients get such errors at their start, while topics and coordinators are created.
     if (isResolved && error !== null && isTransient(error) && lastMs - sinceMs < PERSISTENT_MS)
@@ -91,7 +94,7 @@ export function listFailures(evidence: Evidence): readonly ListedFailure[] {
       api,
       error,
       resource: resourceOf(failure, evidence) ?? null,
-      detail: detailOf(failure) ?? null,
+      detail: deletedTopicText(failure, evidence) ?? detailOf(failure) ?? null,
       count,
       ageMs: Math.max(0, Math.round(evidence.nowMs - lastMs)),
       isConnected: isOpen(connection),
@@ -290,6 +293,14 @@ function resourceOf(failure: Failure, evidence: Evidence): string | undefined {
   return transactionalId && `transactional id ${transactionalId}`
 }
 
+/** Explains a topic id whose deletion a broker has recorded. */
+function deletedTopicText(failure: Failure, evidence: Evidence): string | undefined {
+  const { error, topic: id = '' } = failure
+  if (error !== 'UNKNOWN_TOPIC_ID' || !evidence.history.isDeletedId(id)) return undefined
+  const current = evidence.metadata.topics.find(({ name }) => name === topicOf(failure, evidence))
+  return `the topic with the id ${id} was deleted${current ? `, and created again with the id ${current.topicId}` : ''}`
+}
+
 function detailOf({
   error,
   detail,
@@ -353,6 +364,7 @@ function adviceFor(
   const { api, error, hasRepeatedNonce, rejection, producer, lastMs } = failure
   if (hasRepeatedNonce) return REPEATED_NONCE
   if (error === undefined) return undefined
+  if (error === 'UNRELEASED_INSTANCE_ID') return UNRELEASED_INSTANCE
   if (api === 'ConsumerGroupHeartbeat' && error === 'UNSUPPORTED_VERSION') return DISABLED_PROTOCOL
   if (rule === 'recreated-topic' && error === 'UNKNOWN_LEADER_EPOCH') return FORMER_LEADER_EPOCH
   if (rule === 'recreated-topic' && !history.isDeletedId(failure.topic ?? '')) return UNKNOWN_ID

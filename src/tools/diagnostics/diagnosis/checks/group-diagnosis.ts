@@ -131,6 +131,8 @@ function withoutAssignment({ group, nameOf }: DiagnosisContext): readonly Findin
       ),
     ]
   }
+  // The coordinator assigns a new topic's partitions at the next heartbeat.
+  if (idle.length === members.length && group.type === 'consumer') return []
   const subscriptions = new Set(
     members.map(({ subscription }) => subscription.toSorted().join(', ')),
   )

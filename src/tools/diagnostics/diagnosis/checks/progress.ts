@@ -84,21 +84,13 @@ export function* skippedRecords(evidence: Evidence): Iterable<SubjectFinding> {
   for (const place of evidence.consumed) {
     const owner = place.owners.at(-1)!
     const reads = evidence.history.readersFor(owner, place).map(({ read }) => read)
-    const startOffset = Math.min(...reads.map((read) => read.startOffset))
+    const startOffset = Math.min(...reads.map((read) => read.resetOffset))
     const skipped = startOffset - place.logStartOffset
     if (reads.length === 0 || skipped <= 0 || evidence.nowMs - owner.joinedMs > PROBLEM_MS) continue
-    const start = `${owner.connection.clientId} started at offset ${startOffset} of ${partitionName(place)}, after ${counted(skipped, 'earlier offset')}`
+    const start = `${owner.connection.clientId} continued at offset ${startOffset} of ${partitionName(place)}, after ${counted(skipped, 'earlier offset')}`
     const links = { members: [owner.memberId] }
     const subject = groupSubject(owner.groupId)
-    if (reads.every(({ outOfRangeOffset }) => outOfRangeOffset >= 0)) {
-      yield about(
-        subject,
-        finding(
-          'offset-deleted',
-          `${start}, because offset ${reads[0]!.outOfRangeOffset} was out of range.`,
-          links,
-        ),
-      )
-    }
+    const text = `${start}, because offset ${reads[0]!.outOfRangeOffset} was out of range.`
+    yield about(subject, finding('offset-deleted', text, links))
   }
 }

@@ -25,6 +25,14 @@ export const DISABLED_PROTOCOL: Advice = {
     'Set `group.protocol=classic` in the client. Or include `consumer` in `group.coordinator.rebalance.protocols` of the broker, whose feature `group.version` must be 1.',
 }
 
+export const UNRELEASED_INSTANCE: Advice = {
+  title: 'Instance id is still in use',
+  cause:
+    'The group still has a member with this `group.instance.id`. That client is running, or has stopped without leaving with the epoch -2.',
+  remedy:
+    'Give each running consumer its own instance id, and close a consumer before it exits. After a crash, wait for the session timeout.',
+}
+
 export const FORMER_LEADER_EPOCH: Advice = {
   title: 'Client uses the leader epoch of a deleted topic',
   cause: 'The topic was created again, and the client has kept the higher epoch of the old one.',

@@ -21,6 +21,7 @@ import { gatherEvidence } from '../evidence/evidence.ts'
 import { earlyRebalances, REBALANCE_DELAY } from '../evidence/first-rebalance.ts'
 import type { GroupDetail } from '../evidence/group-detail.ts'
 import { hasUnknownLag, knownLag, partitionLag } from '../evidence/group-lag.ts'
+import { COMMAND_CLIENT_ID } from '../evidence/history-view.ts'
 import { entriesOf, isInjected } from '../evidence/injected.ts'
 import { localEvidence } from '../evidence/local-group-state.ts'
 import { haveSameNumbers } from '../evidence/spelling.ts'
@@ -183,6 +184,8 @@ function errorResponses({ requests }: ReportSource): readonly string[] {
   for (const entry of requests.toReversed()) {
     const { api, clientId, errors, outcome, faults } = entry
     const isInjected = faults.length > 0
+    // The commands request the offsets from every broker.
+    if (clientId === COMMAND_CLIENT_ID && api === 'ListOffsets' && !isInjected) continue
     if (!isInjected && transientCause(entry) !== undefined) continue
     const unusual = errors.filter(
       (each) => isInjected || SESSION_ERRORS.includes(each) || !isExpectedError(api, each),

@@ -15,10 +15,10 @@ const HEARTBEATS: Sentences = {
   '@platformatic/kafka': 'The client sends no heartbeats while the event loop is blocked.',
 }
 
-export const keepSession: Remedy = ({ library, setting }) => [
+export const keepSession: Remedy = ({ library, setting, sessionConfig }) => [
   (library && HEARTBEATS[library]) ??
     'Look for a blocked event loop, a debugger or a suspended process.',
-  `If the pause is needed, raise ${setting('session.timeout.ms')} above its duration and above three heartbeat intervals.`,
+  `If the pause is needed, raise ${sessionConfig ? `the group config \`${sessionConfig}\`` : setting('session.timeout.ms')} above its duration and above three heartbeat intervals.`,
 ]
 
 export const explainLag = ({ groupId, command }: RemedyContext): string | false =>

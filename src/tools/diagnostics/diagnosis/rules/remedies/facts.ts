@@ -23,7 +23,12 @@ export function factsOf(findings: readonly SubjectFinding[], evidence?: Evidence
   const libraries = new Set(
     findings.flatMap((each) => each.facts?.library ?? (evidence && librariesOf(each, evidence))),
   )
+  const { type = 'classic' } =
+    evidence?.groups.find(({ groupId }) => groupId === subject.groups[0]) ?? {}
   return {
+    sessionConfig: ['consumer', 'share', 'streams'].includes(type)
+      ? `${type}.session.timeout.ms`
+      : undefined,
     groupId: subject.groups.length === 1 ? subject.groups[0] : undefined,
     transactionalId: subject.kind === 'Transaction' ? subject.name : undefined,
     partition: record && String(record.partition),

@@ -15,6 +15,8 @@ export interface MissingAcl extends AclGrant {
 export interface RemedyFacts {
   readonly library?: Library | undefined
   readonly groupId?: string | undefined
+  /** The group config that replaces the client's `session.timeout.ms`. */
+  readonly sessionConfig?: string | undefined
   readonly topics?: readonly string[] | undefined
   /** The partitions in which the group has processed nothing. */
   readonly unreadPartitions?: readonly TopicPartition[] | undefined
