@@ -765,7 +765,7 @@ export abstract class EmbeddedKafka implements RunningBrokers {
           this.#resetAndWarn(options, checkFaults),
         undo: (options) => this.content.undo(options),
         restore: (snapshot, options) => this.content.restore(snapshot, options),
-        topicsWithOwnRecords: (snapshot) => this.content.topicsWithOwnRecords(snapshot),
+        preview: (snapshot) => this.content.preview(snapshot),
         baselineNames: () => this.content.baselineNames(),
       },
       isForTests: instruments.isForTests,

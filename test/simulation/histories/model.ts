@@ -174,21 +174,15 @@ export class Model {
     }))
   }
 
-  /** Returns the possible undos after a replacement. It saves own records, and otherwise keeps an undo that has some. */
+  /** Returns the possible undos after a replacement. A test's broker saves all contents that the seeds lack. */
   #saved(target: Contents, earlier = this.state.undo): State['undo'] {
     const image = imageOf(this.contents)
     const elsewhere = valuesOf(this.baseline).difference(this.#takenOver).union(valuesOf(target))
-    const hasOwnRecords = (contents: Contents): boolean => !valuesOf(contents).isSubsetOf(elsewhere)
-    if (hasOwnRecords(image)) return [image]
+    if (!valuesOf(image).isSubsetOf(elsewhere)) return [image]
     const isRedundant =
       this.unchangedSince !== undefined ||
       isDeepStrictEqual(summaryOf(image), summaryOf(imageOf(this.baseline)))
-    const undos = earlier.flatMap((undo) => {
-      if (undo && hasOwnRecords(undo) && isPartOf(image, target)) return [undo]
-      // A broker cannot always tell that the seeds have a record.
-      return isRedundant || (undo && !isPartOf(undo, target)) ? [image, undo] : [image]
-    })
-    return [...new Set(undos)]
+    return isRedundant ? [image, ...earlier] : [image]
   }
 }
 
@@ -196,15 +190,6 @@ function valuesOf({ topics }: Contents): Set<string> {
   const entries = [...topics.values()].flatMap(({ partitions }) => partitions.flat())
   return new Set(entries.filter(({ state }) => state === 'committed').map(({ value }) => value))
 }
-
-/** Tests whether each partition starts with the same records in the other contents. */
-const isPartOf = ({ topics }: Contents, other: Contents): boolean =>
-  [...topics].every(([name, { partitions }]) =>
-    partitions.every((entries, partition) => {
-      const others = imageOf(other).topics.get(name)?.partitions[partition]
-      return entries.every(({ value }, index) => others?.[index]?.value === value)
-    }),
-  )
 
 const isOpenSeed = ({ state, owner }: Entry): boolean => state === 'open' && owner === SEED
 

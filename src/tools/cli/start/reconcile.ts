@@ -35,8 +35,12 @@ export class Reconciliation {
   /** Call this before the start. @throws TypeError for an invalid seed */
   static async prepare(args: StartArguments): Promise<Reconciliation> {
     // A restored broker has no seeds, which is no difference.
-    if (!isTracked(args) || args.project?.isRestored) return new Reconciliation(args, undefined)
-    return new Reconciliation(args, await Promise.all(args.seeds.map(loadTrackedSeed)))
+    if (args.project?.isRestored || (args.isForTests && !isTracked(args)))
+      return new Reconciliation(args, undefined)
+    const seeds = await Promise.all(args.seeds.map(loadTrackedSeed))
+    if (isTracked(args)) return new Reconciliation(args, seeds)
+    // Nothing is compared, but a reset must recognize the seeded records.
+    return new Reconciliation({ ...args, seeds }, undefined)
   }
 
   /** The arguments with which the nodes start. */

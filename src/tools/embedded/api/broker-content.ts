@@ -27,8 +27,9 @@ import {
 } from '../contents/fingerprint.ts'
 import { type InstallMode, install } from '../contents/install.ts'
 import type { CloneTarget } from '../contents/load-clone.ts'
-import { withoutCopiedPartitions } from '../contents/own-records.ts'
+import { withoutCopies } from '../contents/own-records.ts'
 import {
+  planRemoval,
   type Removal,
   type Replacement,
   replace,
@@ -45,7 +46,7 @@ import {
 } from '../contents/unfinished-load.ts'
 import type { RequestGate } from '../faults/request-gate.ts'
 import type { StrictProfile } from '../faults/strict/strict-profile.ts'
-import { EMPTY_IMAGE, groupIdsOf, type Image, type ImageTopic } from '../image/image.ts'
+import { EMPTY_IMAGE, groupIdsOf, type Image } from '../image/image.ts'
 import { type BrokerSnapshot, requireSnapshot, toSnapshot } from '../image/snapshot.ts'
 import type { MovableClocks } from '../nodes/broker-clock.ts'
 import { cancelRollback, contentDirectories } from '../nodes/content-files.ts'
@@ -369,14 +370,13 @@ export class BrokerContent {
     return { topics: [...topics], groups: [...groups] }
   }
 
-  /** Lists the topics whose own records a reset, or the restore of a snapshot, would remove. @throws RestoreError */
-  async topicsWithOwnRecords(snapshot?: BrokerSnapshot): Promise<readonly string[]> {
+  /** Predicts the result of a reset, or of the restore of a snapshot. @throws RestoreError */
+  async preview(snapshot?: BrokerSnapshot): Promise<Removal> {
     const operation = snapshot === undefined ? 'reset' : 'restore'
     try {
       const image = snapshot ?? (await this.#baseline.contents(false)).image
-      const current = await this.#capture()
-      if (this.#isReproducible(operation, current, image)) return []
-      return await this.#findOwnRecords(operation, current.topics, image)
+      const replacement = this.#replacement(operation, image, 'replace', {})
+      return (await planRemoval(this.#target(), replacement)).removal
     } catch (error) {
       throw unchangedError(operation, error)
     }
@@ -392,16 +392,19 @@ export class BrokerContent {
 
   async #findOwnRecords(
     operation: Replacement['operation'],
-    topics: readonly ImageTopic[],
+    contents: Image,
     image: Image,
   ): Promise<readonly string[]> {
-    let own = await withoutCopiedPartitions(topics, image)
-    if (own.length > 0 && operation !== 'reset' && this.#baseline.seeds !== undefined) {
+    // Running serializers register their schemas again.
+    const topics = contents.topics.filter(({ name }) => name !== SCHEMAS_TOPIC)
+    const running = this.options.running()
+    let own = await withoutCopies(running, { ...contents, topics }, image)
+    if (own.topics.length > 0 && operation !== 'reset' && this.#baseline.seeds !== undefined) {
       // A restore also works if the seeds can no longer be loaded.
       const seeded = await this.#baseline.contents(false).catch(() => undefined)
-      if (seeded !== undefined) own = await withoutCopiedPartitions(own, seeded.image)
+      if (seeded !== undefined) own = await withoutCopies(running, own, seeded.image)
     }
-    return own.map(({ name }) => name)
+    return own.topics.map(({ name }) => name)
   }
 
   async #restoreBaseline(options: ResetOptions & DataLossOptions): Promise<RestoreResult> {
@@ -469,25 +472,39 @@ export class BrokerContent {
     )
   }
 
-  async #replace(
+  #replacement(
     operation: Replacement['operation'],
     image: Image,
     mode: InstallMode,
     { acceptDataLoss = false }: DataLossOptions,
-  ): Promise<RestoreResult> {
-    const { running, topics, shareHistory, deliveryWatch, isForTests } = this.options
-    const [topicsBefore, groupsBefore] = [topics(), await groupIds(running())]
-    const removal = await replace(this.#target(), {
+  ): Replacement {
+    const { topics, deliveryWatch, isForTests } = this.options
+    return {
       operation,
       image,
       mode,
       undo: this.isUndoEnabled ? this.#undo : undefined,
       acceptsDataLoss: acceptDataLoss || (isForTests() && operation !== 'undo'),
+      protectsUndo: !isForTests(),
       isReproducible: (current) => this.#isReproducible(operation, current, image),
-      findOwnRecords: (removed) => this.#findOwnRecords(operation, removed, image),
+      findOwnRecords: (contents) => this.#findOwnRecords(operation, contents, image),
       // A waiting fetch receives the restored records immediately.
       beforeChange: () => deliveryWatch.evidence.clear(mode === 'replace' ? topics() : []),
-    })
+    }
+  }
+
+  async #replace(
+    operation: Replacement['operation'],
+    image: Image,
+    mode: InstallMode,
+    options: DataLossOptions,
+  ): Promise<RestoreResult> {
+    const { running, topics, shareHistory } = this.options
+    const [topicsBefore, groupsBefore] = [topics(), await groupIds(running())]
+    const removal = await replace(
+      this.#target(),
+      this.#replacement(operation, image, mode, options),
+    )
     shareHistory.clear()
     this.records.restored(groupIdsOf(image))
     this.options.strict?.reset()

@@ -242,8 +242,8 @@ export interface RunningBrokers {
   report(): Promise<string>
   /**
    * Restores the state before the last {@link reset} or {@link restore}. The current state is saved in its
-   * place, so a second call brings it back. A reset that removes no records keeps an earlier undo that has
-   * some. Requires a `directory` or a `controlPort`; otherwise take a {@link snapshot} first.
+   * place, so a second call brings it back. Requires a `directory` or a `controlPort`; otherwise take a
+   * {@link snapshot} first.
    * @throws Error if there is nothing to undo
    */
   undoReset(): Promise<void>

@@ -60,7 +60,7 @@ export async function install(
   const content = await PREPARATIONS[mode](target, image)
   await writeRecords(running, content)
   await writeGroups(running, content)
-  if (mode !== 'add') installSeedRecord(running, image.seedRecord, mode === 'keep-topics')
+  if (mode !== 'add') installSeedRecord(running, image, mode === 'keep-topics')
 }
 
 /** Each deletes what its mode replaces, creates the topics, and returns the content to write to them. */

@@ -11,20 +11,29 @@ import {
   recordsCount,
   recordsOf,
 } from '../../../protocol/records/index.ts'
+import type { LocalBrokers } from '../../diagnostics/local-broker.ts'
 import type { Image, ImagePartition, ImageTopic } from '../image/image.ts'
+import { findUntouchedTopics } from '../seed/seed-tracker.ts'
 
 /** The number of records that are read before yielding to the event loop. */
 const RECORDS_PER_SLICE = 1000
 
-/** Returns the topics with only those partitions that have a record which the copy lacks. */
-export async function withoutCopiedPartitions(
-  topics: readonly ImageTopic[],
+/** Returns an image with only those partitions that have a record which the copy lacks. */
+export async function withoutCopies(
+  running: LocalBrokers,
+  image: Image,
   copy: Image,
-): Promise<ImageTopic[]> {
+): Promise<Image> {
+  const seeded = findUntouchedTopics(running, image)
+  const seededInCopy = findUntouchedTopics(running, copy)
   const copied = new Map(copy.topics.map(({ name, partitions }) => [name, partitions]))
   const budget = new WorkBudget(RECORDS_PER_SLICE)
   const remaining: ImageTopic[] = []
-  for (const topic of topics) {
+  for (const topic of image.topics) {
+    // Two loads of one seed differ if it uses the current time.
+    const isSameSeed =
+      seeded.has(topic.name) && seeded.get(topic.name) === seededInCopy.get(topic.name)
+    if (isSameSeed && copied.get(topic.name)!.every((each) => each.logStartOffset === 0)) continue
     const others = new Map(copied.get(topic.name)?.map((each) => [each.partition, each]))
     const partitions: ImagePartition[] = []
     for (const each of topic.partitions) {
@@ -34,7 +43,7 @@ export async function withoutCopiedPartitions(
     }
     if (partitions.length > 0) remaining.push({ ...topic, partitions })
   }
-  return remaining
+  return { ...image, topics: remaining }
 }
 
 /** Tests whether a copy has all records in their order. Offsets and timestamps differ between two loads of a seed. */

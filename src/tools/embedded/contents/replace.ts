@@ -1,16 +1,20 @@
 // Replaces a broker's contents as one step. The previous contents are saved first, so that a failure can return to them.
 
 import { listed } from '../../../util/format.ts'
-import { SCHEMAS_TOPIC } from '../../schema-registry/model.ts'
-import type { Image, ImageTopic } from '../image/image.ts'
+import type { Image } from '../image/image.ts'
 import { DamagedImageError } from '../image/image-file.ts'
 import { capture, unlessOffline } from './capture.ts'
 import { type InstallMode, type InstallTarget, install } from './install.ts'
 import { RestoreError } from './restore-error.ts'
 import type { UndoStore } from './undo.ts'
 
-/** `impossible` if the disk had no space, or a partition in memory was offline; `unneeded` if no own records were removed. */
-export type UndoState = 'kept' | 'unneeded' | 'impossible'
+/**
+ * - `kept`: the previous contents are the undo.
+ * - `unneeded`: the seeds have them, so the undo is unchanged.
+ * - `earlier`: they were not saved, because they have no own records and the undo has some.
+ * - `impossible`: the disk had no space, or a partition in memory was offline.
+ */
+export type UndoState = 'kept' | 'unneeded' | 'earlier' | 'impossible'
 
 /** What has become of the previous contents. */
 export interface Removal {
@@ -28,10 +32,12 @@ export interface Replacement {
   readonly undo: UndoStore | undefined
   /** Whether to remove own records that cannot be saved. */
   readonly acceptsDataLoss: boolean
+  /** Whether an undo with own records outlasts a replacement that removes none. */
+  readonly protectsUndo: boolean
   /** Tests whether these contents are known to be those of the image or of the seeds. */
   isReproducible(current: Image): boolean
   /** Names the topics with records that neither the image nor the seeds have. */
-  findOwnRecords(topics: readonly ImageTopic[]): Promise<readonly string[]>
+  findOwnRecords(contents: Image): Promise<readonly string[]>
   beforeChange(): void
 }
 
@@ -49,9 +55,10 @@ export async function replace(target: InstallTarget, replacement: Replacement): 
     if (await rollBack(target, undo)) throw unchangedError(operation, error)
     throw error
   }
-  if (removal!.undo === 'unneeded') undo?.unstage()
+  const keepsUndo = removal!.undo === 'unneeded' || removal!.undo === 'earlier'
+  if (keepsUndo) undo?.unstage()
   // If nothing was saved, the older undo must not be mistaken for the previous contents.
-  if (removal!.undo !== 'unneeded' || operation === 'undo') undo?.settle()
+  if (!keepsUndo || operation === 'undo') undo?.settle()
   return removal!
 }
 
@@ -61,37 +68,55 @@ export function unchangedError(operation: Replacement['operation'], cause: unkno
   return new RestoreError('CANNOT_RESTORE', message, { cause })
 }
 
-/** Stages the current contents for a rollback, and decides whether they become the undo. */
-async function saveCurrent(
+interface RemovalPlan {
+  /** The result if the disk has enough space. */
+  readonly removal: Removal
+  /** The contents to save. */
+  readonly current?: Image
+}
+
+/** Decides whether the current contents become the undo. Changes nothing. */
+export async function planRemoval(
   { running, topics, hold }: InstallTarget,
   replacement: Replacement,
-  reservedBytes: number,
-): Promise<Removal> {
-  const { operation, mode, undo, acceptsDataLoss, findOwnRecords } = replacement
-  if (undo === undefined) return { undo: 'unneeded', topicsWithOwnRecords: [] }
+): Promise<RemovalPlan> {
+  const { undo, acceptsDataLoss, protectsUndo, findOwnRecords } = replacement
+  if (undo === undefined) return { removal: { undo: 'unneeded', topicsWithOwnRecords: [] } }
   // A test can reset a cluster that it has broken. Stored data is not deleted without its copy.
   const mayOmit = running.services.disk.isMemoryStore && acceptsDataLoss
   const current = await capture(running, topics(), hold).catch(mayOmit ? unlessOffline : undefined)
-  if (current === undefined) return { undo: 'impossible', topicsWithOwnRecords: [] }
-  const isReproducible = replacement.isReproducible(current)
-  const removed = current.topics.filter(({ name }) => mode === 'replace' || name !== SCHEMAS_TOPIC)
-  const own = isReproducible ? [] : await findOwnRecords(removed)
-  const keepsUndo = isReproducible || (own.length === 0 && (await undoHasOwnRecords(replacement)))
-  const isStaged = await undo.stage(current, reservedBytes)
-  if (keepsUndo) return { undo: 'unneeded', topicsWithOwnRecords: own }
-  if (!isStaged && own.length > 0 && !acceptsDataLoss) {
+  if (current === undefined) return { removal: { undo: 'impossible', topicsWithOwnRecords: [] } }
+  if (replacement.isReproducible(current))
+    return { current, removal: { undo: 'unneeded', topicsWithOwnRecords: [] } }
+  const own = await findOwnRecords(current)
+  const keepsUndo = protectsUndo && own.length === 0 && (await undoHasOwnRecords(replacement))
+  return { current, removal: { undo: keepsUndo ? 'earlier' : 'kept', topicsWithOwnRecords: own } }
+}
+
+/** Stages the current contents for a rollback, and for the undo. */
+async function saveCurrent(
+  target: InstallTarget,
+  replacement: Replacement,
+  reservedBytes: number,
+): Promise<Removal> {
+  const { operation, undo, acceptsDataLoss } = replacement
+  const { current, removal } = await planRemoval(target, replacement)
+  const isStaged = current !== undefined && (await undo!.stage(current, reservedBytes))
+  if (isStaged || removal.undo !== 'kept') return removal
+  const own = removal.topicsWithOwnRecords
+  if (own.length > 0 && !acceptsDataLoss) {
     throw new RestoreError(
       'TOO_MUCH_TO_KEEP',
       `Cannot ${operation}: the disk has too little space to save the records of ${listed(own)} for an undo. The data is unchanged. Free some space, or delete those topics. To continue without an undo, pass --accept-data-loss, or acceptDataLoss=true to the control API`,
     )
   }
-  return { undo: isStaged ? 'kept' : 'impossible', topicsWithOwnRecords: own }
+  return { ...removal, undo: 'impossible' }
 }
 
-/** Such an undo is worth more than the topics and offsets that running clients create after a reset. */
+/** Such an undo is worth more than the topics, offsets and schemas that running clients create after a reset. */
 async function undoHasOwnRecords({ undo, findOwnRecords }: Replacement): Promise<boolean> {
   const saved = await undo?.saved().catch(() => undefined)
-  return saved !== undefined && (await findOwnRecords(saved.topics)).length > 0
+  return saved !== undefined && (await findOwnRecords(saved)).length > 0
 }
 
 /** @returns whether the previous contents are back */

@@ -23,6 +23,7 @@ import type { TestScopes } from '../api/test-scopes.ts'
 import type { TestTopic } from '../api/test-topic.ts'
 import type { UsageChecks } from '../checks/usage-checks.ts'
 import type { ClusterParts } from '../cluster/cluster-parts.ts'
+import type { Removal } from '../contents/replace.ts'
 import type { BrokerSnapshot } from '../image/snapshot.ts'
 import type { BrokerNode } from '../nodes/broker-node.ts'
 import type { LoadedSeed } from '../seed/loaded-seed.ts'
@@ -43,7 +44,7 @@ export interface ControlContext {
     /** @throws RestoreError */
     undo(options: DataLossOptions): Promise<RestoreResult>
     restore(snapshot: BrokerSnapshot, options: DataLossOptions): Promise<RestoreResult>
-    topicsWithOwnRecords(snapshot?: BrokerSnapshot): Promise<readonly string[]>
+    preview(snapshot?: BrokerSnapshot): Promise<Removal>
     baselineNames(): Promise<ContentNames>
   }
   /** False for a developer's broker. */

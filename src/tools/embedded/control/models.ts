@@ -241,8 +241,8 @@ const removalFields = {
     'The topics that lost records which neither the new data nor the seeds have.',
   ),
   undo: oneOf(
-    ['kept', 'unneeded', 'impossible'],
-    'impossible: the disk was full, or a partition was offline; unneeded: no such records were removed, and nothing was saved.',
+    ['kept', 'unneeded', 'earlier', 'impossible'],
+    'impossible: the disk was full, or a partition was offline; unneeded: nothing was lost; earlier: nothing was saved, because only the earlier undo has such records.',
   ),
 }
 const snapshotFields = {

@@ -11,6 +11,8 @@ const HISTORY_PREFIX = '# history '
 export interface SeededRecords {
   readonly digest: string
   isComplete: boolean
+  /** The sum of the topic's log end offsets while it had only these records. Any later record increases that sum. */
+  endOffsetSum?: number | undefined
 }
 
 export interface SeededTopic {

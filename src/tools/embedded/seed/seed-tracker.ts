@@ -1,5 +1,6 @@
 import { ConfigResourceType } from '../../../metadata/config/resource.ts'
 import type { LocalBrokers } from '../../diagnostics/local-broker.ts'
+import type { Image } from '../image/image.ts'
 import { DeclaredState, type DeclaredTopic } from './declared-state.ts'
 import type { LoadedSeed } from './loaded-seed.ts'
 import {
@@ -68,7 +69,9 @@ export class SeedTracker {
       if (!this.#loading.has(name) || this.#declared.topics.get(name)!.lastSeed !== seed) continue
       const topic = this.#history.topics.get(name)!
       topic.id = this.running.services.metadata.topicsByName.get(name)?.id
-      if (topic.records !== undefined) topic.records.isComplete = true
+      if (topic.records === undefined) continue
+      topic.records.isComplete = true
+      topic.records.endOffsetSum = sumEndOffsets(this.running, name)
     }
     this.record.save()
   }
@@ -145,26 +148,41 @@ export function captureSeedRecord(running: LocalBrokers): string {
   return record.toText()
 }
 
+/** Returns the digests of the seeded records, for those topics of an image that have no others. */
+export function findUntouchedTopics(running: LocalBrokers, image: Image): Map<string, string> {
+  const { history } = new SeedRecord(running, image.seedRecord ?? '')
+  const digests = new Map<string, string>()
+  for (const { name, partitions } of image.topics) {
+    const records = history?.topics.get(name)?.records
+    const sum = partitions.reduce((total, { endOffset }) => total + endOffset, 0)
+    if (records?.endOffsetSum === sum) digests.set(name, records.digest)
+  }
+  return digests
+}
+
 /**
- * Takes over the record of an installed image, whose topics have new ids.
- * @param text the result of {@link captureSeedRecord}. An image of release 0.10.0 has none, and keeps the broker's
+ * Takes over the record of an installed image, whose topics have new ids and can have new offsets. An image of
+ * release 0.10.0 has none, and keeps the broker's.
  * @throws DiskError
  */
 export function installSeedRecord(
   running: LocalBrokers,
-  text: string | undefined,
+  image: Image,
   keepsSchemas: boolean,
 ): void {
   const record = new SeedRecord(running)
-  const given = new SeedRecord(running, text)
+  const given = new SeedRecord(running, image.seedRecord)
   if (given.history === undefined) return
   const { topics, subjects, groups } = given.history
   const idOf = (name: string) => running.services.metadata.topicsByName.get(name)?.id
   const addedClones = given.history.addedClones?.map((each) => {
     return { ...each, topicId: idOf(each.topic) }
   })
+  const untouched = findUntouchedTopics(running, image)
   for (const [name, topic] of topics) {
     topic.id = idOf(name) ?? topic.id
+    if (topic.records !== undefined)
+      topic.records.endOffsetSum = untouched.has(name) ? sumEndOffsets(running, name) : undefined
     topic.projectConfigs ??= record.history?.topics.get(name)?.projectConfigs ?? []
   }
   const history = openHistory(record, running)
@@ -177,5 +195,11 @@ const partitionsOf = ({ services }: LocalBrokers, topic: string): number[] => [
   ...(services.metadata.topicsByName.get(topic)?.partitions.keys() ?? []),
 ]
 
+const sumEndOffsets = (running: LocalBrokers, topic: string): number =>
+  partitionsOf(running, topic).reduce(
+    (total, index) => total + (running.log(topic, index)?.logEndOffset ?? 0),
+    0,
+  )
+
 export const hasHadRecords = (running: LocalBrokers, topic: string): boolean =>
-  partitionsOf(running, topic).some((index) => (running.log(topic, index)?.logEndOffset ?? 0) > 0)
+  sumEndOffsets(running, topic) > 0

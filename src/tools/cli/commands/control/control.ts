@@ -189,6 +189,10 @@ function removalLines({ topicsWithOwnRecords = [], undo }: Partial<Removal>): st
   if (topicsWithOwnRecords.length > 0)
     lines.push(`deleted records of: ${abbreviate(topicsWithOwnRecords)}`)
   if (undo === 'kept') lines.push('run samsa reset --undo to restore the previous state')
+  if (undo === 'earlier')
+    lines.push(
+      'the previous state was not saved: samsa reset --undo restores an earlier one, which has your own records',
+    )
   if (undo === 'impossible')
     lines.push(
       'the previous state was not kept for --undo: the disk was full, or a partition was offline',

@@ -1,6 +1,7 @@
 import { useState } from 'preact/hooks'
 import { listed } from '../../../../util/format.ts'
 import type { RestoreResult } from '../../../embedded/api/broker-content.ts'
+import type { UndoState } from '../../../embedded/contents/replace.ts'
 import { RESET_PREVIEW_PATH } from '../../../embedded/control/endpoint.ts'
 import type { ResetPreview } from '../../../embedded/control/routes/contents.ts'
 import { get, isPlayground, post, request, useQuery } from '../api.ts'
@@ -64,6 +65,13 @@ function SeedForm() {
   )
 }
 
+const UNDO_TEXTS: Readonly<Record<UndoState, string>> = {
+  kept: 'You can undo the reset.',
+  unneeded: 'No data is lost, and the undo stays unchanged.',
+  earlier: 'This cannot be undone: an undo restores an earlier state, which has your own records.',
+  impossible: 'This cannot be undone.',
+}
+
 /** Describes the contents that a reset would install. */
 function ResetEffect() {
   const { value, error } = useQuery(
@@ -81,7 +89,7 @@ function ResetEffect() {
       {kept.length === 0
         ? 'All topics, records, groups and transactions are deleted.'
         : `The data returns to its seeded state, with ${kept.join(' and ')}. All other topics, groups, records and offsets are deleted.`}{' '}
-      Faults are stopped, and clients stay connected. You can undo the reset.
+      Faults are stopped, and clients stay connected. {UNDO_TEXTS[value.undo]}
     </>
   )
 }
@@ -96,10 +104,9 @@ function Resets() {
   const perform = (path: string, message: string) => async () => {
     setStatus('')
     const { undo } = await post<Partial<RestoreResult>>(path).finally(reload)
+    const isUnsaved = undo === 'earlier' || undo === 'impossible'
     // This also removes the error of an earlier action.
-    await run(() =>
-      setStatus(undo === 'impossible' ? `${message} This cannot be undone.` : message),
-    )
+    await run(() => setStatus(isUnsaved ? `${message} ${UNDO_TEXTS[undo]}` : message))
   }
   return (
     <>
@@ -116,7 +123,7 @@ function Resets() {
           target="all data"
           onConfirm={perform('/reset/undo', 'Reset undone.')}
         >
-          The data from before the last reset, restore or undo replaces the current data.
+          The data that a reset, restore or undo saved last replaces the current data.
         </ConfirmButton>
         <button
           type="button"

@@ -6,6 +6,7 @@ import { JSON_TYPE } from '../../../http/router.ts'
 import { flag, type JsonSchema, text } from '../../../http/schema.ts'
 import { UPLOAD_LIMITS } from '../../../record-io/read/read-limits.ts'
 import type { ContentNames, RestoreResult } from '../../api/broker-content.ts'
+import type { UndoState } from '../../contents/replace.ts'
 import type { BrokerSnapshot } from '../../image/snapshot.ts'
 import type { LoadedSeed } from '../../seed/loaded-seed.ts'
 import { namesFiles, parseSeed, type SeedFormat, withFiles } from '../../seed/seed-file.ts'
@@ -121,6 +122,7 @@ const resetRoutes = (changeLock: Mutex): readonly Route<ControlContext>[] => [
 export interface ResetPreview {
   /** The topics with records that the seed lacks. Empty for the broker of a test, which expects to lose them. */
   readonly topics: readonly string[]
+  readonly undo: UndoState
   /** The contents to which it returns. */
   readonly restored: ContentNames
 }
@@ -132,10 +134,11 @@ export const previewRoutes = (
   route({
     method: 'GET',
     path: RESET_PREVIEW_PATH,
-    handle: async ({ context: { content, isForTests } }): Promise<ResetPreview> => ({
-      topics: isForTests ? [] : await changeLock.run(() => content.topicsWithOwnRecords()),
-      restored: await changeLock.run(() => content.baselineNames()),
-    }),
+    handle: async ({ context: { content, isForTests } }): Promise<ResetPreview> => {
+      const { topicsWithOwnRecords, undo } = await changeLock.run(() => content.preview())
+      const restored = await changeLock.run(() => content.baselineNames())
+      return { topics: isForTests ? [] : topicsWithOwnRecords, undo, restored }
+    },
   }),
   route({
     method: 'GET',
@@ -146,7 +149,8 @@ export const previewRoutes = (
     }): Promise<Pick<ResetPreview, 'topics'>> => {
       const snapshot = snapshots.get(params.id!)
       if (isForTests) return { topics: [] }
-      return { topics: await changeLock.run(() => content.topicsWithOwnRecords(snapshot)) }
+      const { topicsWithOwnRecords } = await changeLock.run(() => content.preview(snapshot))
+      return { topics: topicsWithOwnRecords }
     },
   }),
 ]
