@@ -332,7 +332,7 @@ for (const [name, reason, make] of SINGLE_ERRORS) {
     assertMatch(t, broker.journal.entries().at(-1)!.reasons, [{ message: expected }])
     const report = await broker.report()
     t.match(report, expected)
-    t.notMatch(report, /for group :/)
+    t.notMatch(report, /Offset(Commit|Fetch) from shop( for group )?:/, 'it names the group')
     const { recentFailures } = await diagnoseLater(broker)
     t.match(recentFailures.map(({ detail }) => detail).join('\n'), expected)
   })
