@@ -82,7 +82,7 @@ t.test("another cluster's subject or data overrules the project's schema file", 
   const value = { id: 1, count: 7 }
   const topics = {
     orders: { records: [{ value }] },
-    json: { records: [{ value }] },
+    json: { records: [{ value }, { value }] },
     same: { records: [{ value: Buffer.of(2) }] },
   }
   const schemas = { 'orders-value': { versions: [{ schema: avroRecord('id', 'count') }] } }
@@ -90,13 +90,16 @@ t.test("another cluster's subject or data overrules the project's schema file", 
   const run = (line: string) =>
     machine.run('a/src', `${line} --bootstrap ${other.bootstrapServers}`)
   const hasSubject = /id.avsc .* this cluster has the subject orders-value/
-  const hasOtherData = /id.avsc .* a recent value on this cluster does not match/
+  const hasOtherData = /id.avsc .* no recent value on this cluster matches/
   const refused = await run('produce orders {"id":2}')
   t.match(refused, { exitCode: 1, stderr: hasSubject })
   t.match(await run('import json rows.jsonl'), { exitCode: 1, stderr: hasOtherData })
   t.match(await run('resend same --to json'), { exitCode: 1, stderr: hasOtherData })
   t.match(await run('consume orders -e'), { stdout: '{"id":1,"count":7}\n', stderr: hasSubject })
-  t.match(await run('consume json -e'), { stdout: '{"id":1,"count":7}\n', stderr: hasOtherData })
+  t.match(await run('consume json -e --num 1'), {
+    stdout: '{"id":1,"count":7}\n',
+    stderr: hasOtherData,
+  })
   t.match(await run('produce same {"id":2}'), SILENT)
 
   const [withSubject, withFile] = refused.stderr.match(/--value-\w+ \S+/g)!
@@ -107,5 +110,53 @@ t.test("another cluster's subject or data overrules the project's schema file", 
     records.map(({ valueBytes }) => valueBytes!.toString('hex')),
     ['0000000001020e', '00000000010406', '04'],
   )
-  t.equal(await other.topic('json').count(), 1)
+  t.match(await run('resend json --to same --filter id=1'), { exitCode: 1, stderr: hasOtherData })
+  const filtered = await run('export json --filter id=1')
+  t.match(filtered, { exitCode: 1, stderr: /outside the project/ })
+  t.notMatch(filtered.stdout, /value/)
+  t.equal(await other.topic('json').count(), 2)
+
+  for (const topic of ['json', 'orders']) {
+    const count = await other.topic(topic).count()
+    t.match(await run(`export ${topic} ${topic}.jsonl`), { exitCode: 0 })
+    t.match(await run(`import ${topic} ${topic}.jsonl`), { exitCode: 0 })
+    t.equal(await other.topic(topic).count(), 2 * count, 'an export needs no schema file')
+  }
+  t.match(await run('import orders json.jsonl'), {
+    exitCode: 1,
+    stderr: /No value has a schema id/,
+  })
+})
+
+t.test("one invalid record does not overrule the project's schema file", async (t) => {
+  await using machine = new Machine(t, {
+    [`a/${FILE}`]: 'seed: { topics: { orders: { valueSchema: { file: id.avsc } } } }',
+    'a/id.avsc': avroRecord('id'),
+  })
+  const records = [{ value: Buffer.of(2) }, { value: Buffer.of(4) }, { value: 'garbage' }]
+  await using other = await startBroker({ seed: { topics: { orders: { records }, retry: {} } } })
+  const run = (line: string) => machine.run('a', `${line} --bootstrap ${other.bootstrapServers}`)
+  await run('resend orders --to retry --filter id!=2')
+  const resent = (await other.topic('retry').records()).map(({ value }) => value)
+  t.notOk(resent.includes('\x04'))
+  t.match(await run('consume orders -e --filter id=2'), { stdout: '{"id":2}\n' })
+  t.match(await run('produce orders {"id":3}'), SILENT)
+})
+
+t.test("advice names a local broker's schema file by a path that works", async (t) => {
+  const exported = '{"partition":0,"key":null,"value":"{\\"id\\":\\"b\\"}","partitionCount":1}\n'
+  await using machine = new Machine(t, {
+    [`a/${FILE}`]: 'port: 0\nseed: [seeds/topics.yaml]',
+    'a/seeds/topics.yaml': 'topics: { first: { valueSchema: { file: id.proto } } }',
+    'a/seeds/later.yaml': 'topics: { later: { valueSchema: { file: id.proto } } }',
+    'a/seeds/id.proto': 'syntax = "proto3"; message Event { string id = 1; }',
+    'a/src/plain.jsonl': exported,
+  })
+  await machine.run('a', 'up')
+  await machine.run('a/src', 'seed ../seeds/later.yaml')
+  for (const topic of ['first', 'later']) {
+    const line = `import ${topic} plain.jsonl`
+    const [option] = (await machine.run('a/src', line)).stderr.match(/--value-schema \S+/)!
+    t.match(await machine.run('a/src', `${line} ${option}`), { exitCode: 0 })
+  }
 })

@@ -132,7 +132,7 @@ t.test('a token is refused once a later attempt has written with it', (t) =>
   CommandCluster.run(1, async (cluster) => {
     await (await createTopic(cluster, 's')).append(0, 30)
     const topic = await createTopic(cluster, 't')
-    const outdated = { exitCode: 1, stderr: /token is outdated/ }
+    const outdated = { exitCode: 1, stderr: /token is outdated.*If it was killed/s }
     let count = 0
     // The second round has the same failures, and must not be taken for the first.
     for (const line of [1, 2].flatMap(() => ['import t -', 'produce t', 'resend s --to t'])) {

@@ -12,14 +12,17 @@ import { PartitionScan } from './partition-scan.ts'
 const SAMPLED_OFFSETS = 10
 
 /**
- * Returns the last record with a value of one of a topic's partitions. It sends no request that an ACL would deny.
+ * Returns the last records with a value of a topic's longest partitions. It sends no request that an ACL would deny.
  *
- * @returns undefined if it finds none, or cannot read the topic
+ * @param wanted the number of records after which it reads no further partition
+ * @returns no records if it cannot read the topic
  */
-export async function findRecentRecord(
+export async function findRecentRecords(
   brokers: ClusterClient,
   topic: string,
-): Promise<LogRecord | undefined> {
+  wanted: number,
+): Promise<LogRecord[]> {
+  const records: LogRecord[] = []
   try {
     const { topics } = await brokers.client.send(
       MetadataRequest,
@@ -31,18 +34,20 @@ export async function findRecentRecord(
         includeTopicAuthorizedOperations: true,
       },
     )
-    if ((topics[0]!.topicAuthorizedOperations & (1 << AclOperation.READ)) === 0) return undefined
+    if ((topics[0]!.topicAuthorizedOperations & (1 << AclOperation.READ)) === 0) return []
     const led = partitionsIn(topics).filter(({ leader }) => leader >= 0)
     for (const [leader, partitions] of Map.groupBy(led, (each) => each.leader)) {
       const ends = await timestampQuery(LATEST)(brokers.broker(leader), partitions)
-      const [longest] = ends.toSorted((a, b) => b.offset - a.offset)
-      if (longest === undefined || longest.offset <= 0) continue
-      return await lastWithValue(brokers, topic, longest.partition, longest.offset)
+      const longest = ends.filter(({ offset }) => offset > 0).sort((a, b) => b.offset - a.offset)
+      for (const { partition, offset } of longest.slice(0, wanted)) {
+        records.push(...(await lastWithValue(brokers, topic, partition, offset)))
+        if (records.length >= wanted) return records
+      }
     }
   } catch (error) {
     if (!(error instanceof KafkaError)) throw error
   }
-  return undefined
+  return records
 }
 
 async function lastWithValue(
@@ -50,12 +55,12 @@ async function lastWithValue(
   topic: string,
   partition: number,
   to: number,
-): Promise<LogRecord | undefined> {
+): Promise<LogRecord[]> {
   const range = { topic, partition, from: Math.max(0, to - SAMPLED_OFFSETS), to }
   const options = { isolation: 'read_uncommitted', onDamage: ignoreDamage } as const
-  let last: LogRecord | undefined
+  const last: LogRecord[] = []
   await new PartitionScan(brokers, range, options).read((_batch, _at, record) => {
-    if (record.value !== null) last = record
+    if (record.value !== null) last.push(record)
     return true
   })
   return last

@@ -10,6 +10,7 @@ import { decodedRows } from '../../record-io/display/decoded-rows.ts'
 import { exportedLine, exportText } from '../../record-io/display/export-lines.ts'
 import type { StoredRecord } from '../../record-io/display/message-row.ts'
 import { SchemaCollector } from '../../record-io/schemas/exported-schemas.ts'
+import { acceptLatestSymbols } from '../../record-io/schemas/latest-symbols.ts'
 import { parseWithRecords } from '../../record-io/values/exact-records.ts'
 import { checkRecord, type RecordSeed } from '../../record-io/values/record-seed.ts'
 import { produceRecords } from '../../record-io/write/produce-records.ts'
@@ -311,6 +312,8 @@ const resendRoute = (writes: RunningWrites): Route<ConsoleContext> =>
         )
         await query.checkFilter()
         query.mismatches.requireFields()
+        const binding = context.bindings?.().get(params.topic!)
+        await acceptLatestSymbols(query.mismatches, params.topic!, binding, () => context.schemas())
         query.mismatches.requireSymbols()
         const warnings = [...preview.warnings, ...query.mismatches.notices]
         if (confirm === undefined) return { ...preview, warnings, topicId: currentId }

@@ -1,5 +1,6 @@
 // Reads the schema files that a seed binds to its topics.
 
+import { absolutePath } from '../../../env/disk/absolute-path.ts'
 import { inlineExecutor } from '../../../env/threads/executor.ts'
 import { errorAt } from '../../../util/key-path.ts'
 import { textOf } from '../../../util/text.ts'
@@ -34,9 +35,11 @@ export async function withBoundFiles(
       const { message, protoPath = [] } = topic![field] as Extract<SeedSchema, { file: string }>
       const roots = [protoPath].flat().map((each) => pathIn(directory, each))
       try {
-        const schema = { ...(await readSchema(file, directory, storage, roots)), message }
+        const isUpload = storage.limits !== undefined
+        const path = isUpload ? pathIn(directory, file) : absolutePath(pathIn(directory, file))
+        const schema = { ...(await readSchema(file, directory, storage, roots)), message, path }
         // The sender of an upload has checked it, and parsing would stall the broker.
-        if (storage.limits === undefined) await checkSchema(schema)
+        if (!isUpload) await checkSchema(schema)
         loaded.set(name, { ...loaded.get(name), [field]: schema })
       } catch (error) {
         throw errorAt(`topics.${name}.${field}`, (error as Error).message, { cause: error })

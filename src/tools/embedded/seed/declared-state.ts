@@ -4,7 +4,7 @@ import { jsonDigest, schemasDigest } from './digests.ts'
 import type { LoadedSeed } from './loaded-seed.ts'
 import type { SubjectSeed } from './schema-seed.ts'
 import type { TopicSeed } from './seed.ts'
-import { subjectOf } from './seed-bindings.ts'
+import { fileOf, subjectOf } from './seed-bindings.ts'
 
 export interface DeclaredTopic {
   readonly partitions: number | undefined
@@ -56,7 +56,8 @@ export class DeclaredState {
       )
       // The same text gives other records with an edited schema.
       const schemas = [keySchema, valueSchema].map((each) => [
-        each,
+        // A moved project has the same records.
+        fileOf(each) === undefined ? each : { ...(each as object), path: undefined },
         this.subjects.get(subjectOf(each) ?? '')?.digest,
       ])
       digest = jsonDigest([digest, fields, file, layout, schemas])

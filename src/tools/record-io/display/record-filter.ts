@@ -156,14 +156,20 @@ export class TypeMismatches {
     if (known.symbols.has(condition.text ?? '')) this.addSuccess(condition)
   }
 
-  /** One message for each operand that no enum of the tested records had. */
+  /** The conditions whose operand no enum of the tested records had, with the symbols of those enums. */
+  get unmatchedEnums(): readonly (readonly [
+    Condition,
+    { readonly symbols: ReadonlySet<string> },
+  ])[] {
+    return [...this.#enums].filter(([condition]) => !this.#compared.has(condition))
+  }
+
+  /** One message for each of {@link unmatchedEnums}. */
   get unknownSymbols(): readonly string[] {
-    return [...this.#enums]
-      .filter(([condition]) => !this.#compared.has(condition))
-      .map(
-        ([condition, { symbols }]) =>
-          `the enum ${fieldLabel(condition)} has no symbol ${condition.text} in the records tested; its symbols: ${listed([...symbols], MAX_SYMBOLS)}`,
-      )
+    return this.unmatchedEnums.map(
+      ([condition, { symbols }]) =>
+        `the enum ${fieldLabel(condition)} has no symbol ${condition.text} in the records tested; its symbols: ${listed([...symbols], MAX_SYMBOLS)}`,
+    )
   }
 
   /** The first mismatch of each condition. */

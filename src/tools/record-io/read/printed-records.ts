@@ -76,8 +76,10 @@ const isFromConfluent = (record: JsonObject): boolean =>
 /** Recognizes the rows of an export, and those that a consumer tool has printed. */
 export function originOf(json: Json): SourceRecord['origin'] {
   if (!isObject(json)) return undefined
-  if (json.has('partitionCount') || json.has('schemas')) return 'dump'
+  if (json.has('partitionCount') || json.has('schemas')) return 'proven dump'
   if (!json.has('offset')) return hasFormOfExport(json) ? 'possible dump' : undefined
+  const isDecoded = json.has('decodedKey') || json.has('decodedValue')
+  if (json.has('timestampMs') && isDecoded) return 'proven dump'
   if (json.has('timestampMs') || json.has('tstype')) return 'dump'
   // The other tools can print decoded data.
   return isFromConfluent(json) ? undefined : 'possible dump'

@@ -13,8 +13,11 @@ export interface SourceRecord {
   readonly avroSchema?: string
   /** Whether the input specifies the value as bytes. */
   readonly isBase64?: boolean
-  /** `dump` if the row has a topic's stored bytes, and `possible dump` if only its form suggests that. */
-  readonly origin?: 'dump' | 'possible dump' | undefined
+  /**
+   * `dump` if the row has a topic's stored bytes, and `possible dump` if only its form suggests that. A `proven dump`
+   * starts an export, or has been decoded with a schema.
+   */
+  readonly origin?: 'proven dump' | 'dump' | 'possible dump' | undefined
   /** Returns the cells of a CSV event, by column. */
   readonly cells?: () => ReadonlyMap<string, string>
   /** The timestamp that a replay gives the record, in epoch milliseconds. */

@@ -1,4 +1,8 @@
-import type { DecodedText, ReaderSchema } from '../../schema-registry/decoding/data-job.ts'
+import type {
+  DecodedJson,
+  DecodedText,
+  ReaderSchema,
+} from '../../schema-registry/decoding/data-job.ts'
 import { encodedData } from '../../schema-registry/decoding/framing.ts'
 import type { Formats } from '../../schema-registry/formats.ts'
 import type { RecordData } from '../display/record-filter.ts'
@@ -38,7 +42,7 @@ export async function decodeWithFile(
   }
 }
 
-export const isDecoded = (result: DecodedText | undefined): boolean =>
+export const isDecoded = (result: DecodedText | undefined): result is DecodedJson =>
   result !== undefined && 'json' in result
 
 async function decodeAll(

@@ -1,17 +1,28 @@
-// Finds stored bytes that would enter a topic although none of them fits its schema.
+// Finds stored bytes that would enter a topic although they do not fit its schema.
 
+import { isUtf8 } from '../../../env/values.ts'
 import { encodedData } from '../../schema-registry/decoding/framing.ts'
 import type { Formats } from '../../schema-registry/formats.ts'
 import type { RecordData } from '../display/record-filter.ts'
 import { decodeWithFile, isDecoded } from './local-schema.ts'
 import type { Part } from './schema-id-evidence.ts'
-import { isFileSchema, type SchemaResolver, type TopicSchema } from './topic-binding.ts'
+import {
+  type FileSchema,
+  isFileSchema,
+  type SchemaResolver,
+  type TopicSchema,
+} from './topic-binding.ts'
+
+const EMPTY: RecordData = { key: Buffer.alloc(0), value: Buffer.alloc(0), headers: [] }
+
+const isPrintable = (bytes: Buffer): boolean => isUtf8(bytes) && bytes.every((byte) => byte >= 0x20)
 
 /**
- * Stops at the first key or value that fits, so a backup with some invalid records passes.
+ * Stops at the first key or value that fits, so a backup with some invalid records passes. Printable text can be valid
+ * Avro or Protobuf by accident, so half of a chunk must then fit.
  *
  * @param formats called only if the schema is a file
- * @returns the problem, if the topic has a schema that no key or no value fits
+ * @returns the problem, if the topic has a schema that its keys or its values do not fit
  */
 export async function findPlainData(
   chunks: AsyncIterable<readonly RecordData[]>,
@@ -20,6 +31,7 @@ export async function findPlainData(
   formats: () => Promise<Pick<Formats, 'decode'>>,
 ): Promise<string | undefined> {
   let schema: TopicSchema | undefined
+  let hasMatch = false
   for await (const chunk of chunks) {
     const records = chunk.filter((record) => record[part] !== null)
     if (records.length === 0) continue
@@ -27,24 +39,46 @@ export async function findPlainData(
     if (hasSchemaId && resolver.fileOf(part) === undefined) return undefined
     schema ??= await resolver.resolve(part)
     if (schema === undefined) return undefined
-    if ((await countFitting(records, part, schema, formats)) > 0) return undefined
+    const fitting = await fittingRecords(records, part, schema, formats)
+    const mayBeAccident = isFileSchema(schema) && schema.type !== 'JSON'
+    if (fitting.some((record) => !mayBeAccident || !isPrintable(record[part]!))) return undefined
+    if (2 * fitting.length >= records.length) return undefined
+    hasMatch ||= fitting.length > 0
   }
   if (schema === undefined) return undefined
+  const verdict = hasMatch ? `Most ${part}s do not match` : `No ${part} matches`
   return isFileSchema(schema)
-    ? `No ${part} matches ${schema.file}, which topic ${resolver.topic} uses without a schema id`
+    ? `${verdict} ${schema.file}, which topic ${resolver.topic} uses without a schema id`
     : `No ${part} has a schema id, but topic ${resolver.topic} uses the schema of ${schema.subject}`
 }
 
-/** Counts the keys or values that have a schema id or, for a schema file, that match it without one. */
-export async function countFitting(
+/** Returns the records whose part has a schema id or, for a schema file, matches it without one. */
+export async function fittingRecords(
   records: readonly RecordData[],
   part: Part,
   schema: TopicSchema,
   formats: () => Promise<Pick<Formats, 'decode'>>,
-): Promise<number> {
-  if (!isFileSchema(schema)) return records.filter((record) => encodedData(record, part)).length
+): Promise<RecordData[]> {
+  if (!isFileSchema(schema)) return records.filter((record) => encodedData(record, part))
   const { results, hasSkippedId } = await decodeWithFile(await formats(), schema, records, part)
-  const decoded = records.filter((_, i) => isDecoded(results[i]))
-  // Plain Avro can start like a schema id.
-  return decoded.filter((record) => !hasSkippedId || !encodedData(record, part)).length
+  const unknownStart = await unknownMessageStart(await formats(), schema)
+  return records.filter((record, i) => {
+    const result = results[i]
+    if (!isDecoded(result) || (unknownStart && result.json.startsWith(unknownStart))) return false
+    // Plain Avro can start like a schema id.
+    return !hasSkippedId || !encodedData(record, part)
+  })
+}
+
+/** Returns the start of the JSON of a Protobuf message that has only unknown fields, which follow the defaults. */
+async function unknownMessageStart(
+  formats: Pick<Formats, 'decode'>,
+  schema: FileSchema,
+): Promise<string | undefined> {
+  if (schema.type !== 'PROTOBUF') return undefined
+  const { UNKNOWN_FIELDS } = await import('../../schema-registry/protobuf/json-mapping.ts')
+  const [empty] = (await decodeWithFile(formats, schema, [EMPTY], 'value')).results
+  if (!isDecoded(empty)) return undefined
+  const defaults = empty.json === '{}' ? '{' : `${empty.json.slice(0, -1)},`
+  return `${defaults}"${UNKNOWN_FIELDS}":`
 }

@@ -16,6 +16,8 @@ export interface SchemaChoice {
 export interface FileSchema extends ReaderSchema {
   /** The path, for messages. */
   readonly file: string
+  /** The path for an option, if a seed names the file. For an upload, it is the sender's path. */
+  readonly path?: string | undefined
 }
 
 export type TopicSchema = SchemaChoice | FileSchema
@@ -78,6 +80,15 @@ export class SchemaResolver {
   assumedFileOf(part: Part): FileSchema | undefined {
     const { binding, overrides } = this.options
     return binding?.isAssumed && !isFileSchema(overrides?.[part]) ? this.fileOf(part) : undefined
+  }
+
+  /** Returns a resolver without the project's file, if the cluster contradicts it. */
+  async confirmed(part: Part): Promise<SchemaResolver> {
+    if (this.assumedFileOf(part) === undefined) return this
+    return this.resolve(part).then(
+      () => this,
+      () => new SchemaResolver({ ...this.options, binding: undefined }),
+    )
   }
 
   /** @returns undefined for plain data */

@@ -34,12 +34,13 @@ export class TopicSerializers {
     for (const part of ['value', 'key'] as const) {
       const encoding = rows && (await inputEncoding(rows, part, resolver, async () => formats))
       if (encoding?.kind === 'stored') continue
+      if (encoding?.kind === 'plain') throw refuse(encoding.problem, part, encoding.schema)
       const schema = await resolver.resolve(part)
       if (schema === undefined) continue
-      if (encoding?.kind === 'plain') throw refuse(encoding.problem, part, schema)
       const isNamed = resolver.isNamed(part)
       if (encoding?.kind === 'ambiguous') {
-        const keep = isNamed ? `do not name a ${part} schema` : skip
+        const omit = `do not name a ${part} schema${encoding.isProvenDump ? '' : `, and ${skip}`}`
+        const keep = isNamed ? omit : skip
         throw new TypeError(`${encoding.problem}. To keep their bytes, ${keep}. ${AS_TEXT_ADVICE}`)
       }
       if (!isNamed) serializers.#defaults.add(part)

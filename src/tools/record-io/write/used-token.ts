@@ -57,5 +57,6 @@ export async function requireUnusedToken(
       'the resume token is outdated, because a later attempt has written records with it. Nothing more was written',
     ),
     'If that attempt has failed, continue with the token from its error. If it has succeeded, the write is complete',
+    'If it was killed before it printed a token, find the last written record of each partition with samsa records, and write the rest without --resume',
   )
 }

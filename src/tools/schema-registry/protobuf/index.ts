@@ -14,6 +14,7 @@ import { printFile } from './print/index.ts'
 import { sortFile, withoutExtensions } from './sort.ts'
 import { newSourceDetails } from './source-details.ts'
 import { validateMessage } from './wire-check.ts'
+import { enumSymbols } from './wire-scalars.ts'
 
 /** The Protobuf `SchemaFormat`, plus record encoding and decoding. */
 export const protobuf = {
@@ -126,6 +127,10 @@ export const protobuf = {
     }
     return types
   },
+
+  /** Returns the symbols of each enum of a schema and its imports. */
+  enums: (source: Source): string[][] =>
+    [...load(source).registry].filter((each) => each.kind === 'enum').map(enumSymbols),
 
   /** Returns the full name of the message that the indexes select. */
   messageName: (source: Source, indexes: readonly number[]): string =>

@@ -1,8 +1,8 @@
 // The evidence on how another cluster's topic is serialized, which can contradict the project file.
 
 import type { LogRecord } from '../../../../protocol/records/index.ts'
-import { findRecentRecord } from '../../../cluster-client/consumer/recent-record.ts'
-import { countFitting } from '../../../record-io/schemas/plain-data.ts'
+import { findRecentRecords } from '../../../cluster-client/consumer/recent-record.ts'
+import { fittingRecords } from '../../../record-io/schemas/plain-data.ts'
 import type { Part } from '../../../record-io/schemas/schema-id-evidence.ts'
 import type { FileSchema } from '../../../record-io/schemas/topic-binding.ts'
 import { hasSubject } from '../../../record-io/schemas/topic-schemas.ts'
@@ -10,19 +10,23 @@ import { RegistryError } from '../../../schema-registry/registry-error.ts'
 import type { CommandContext } from '../../context/command.ts'
 import type { SchemaStore } from '../../context/schema-store.ts'
 
+/** One invalid record can come from a faulty producer. */
+const MIN_MISMATCHES = 2
+
 export interface Contradiction {
   readonly problem: string
   /** The topic's subject, if the cluster has one. */
   readonly subject?: string
 }
 
-export async function recentRecord(
+export async function recentRecords(
   call: CommandContext,
   topic: string,
-): Promise<LogRecord | undefined> {
+  wanted: number,
+): Promise<LogRecord[]> {
   // A test's broker hides nothing, and would count this as a read of its output.
-  if (call.commandConfig() === undefined && (await call.findTestApi())) return undefined
-  return findRecentRecord((await call.kafka()).brokers, topic)
+  if (call.commandConfig() === undefined && (await call.findTestApi())) return []
+  return findRecentRecords((await call.kafka()).brokers, topic, wanted)
 }
 
 /** Returns the evidence that a topic does not use the project's schema file. Unreadable data is no evidence. */
@@ -41,8 +45,10 @@ export async function findContradiction(
   } catch (error) {
     if (!(error instanceof RegistryError)) throw error
   }
-  const record = await recentRecord(call, topic)
-  if (record === undefined || record[part] === null) return undefined
-  if ((await countFitting([record], part, schema, async () => store.formats)) > 0) return undefined
-  return { problem: `${claim}, but a recent ${part} on this cluster does not match that file` }
+  const recent = await recentRecords(call, topic, MIN_MISMATCHES)
+  const records = recent.filter((record) => record[part] !== null)
+  if (records.length < MIN_MISMATCHES) return undefined
+  const fitting = await fittingRecords(records, part, schema, async () => store.formats)
+  if (fitting.length > 0) return undefined
+  return { problem: `${claim}, but no recent ${part} on this cluster matches that file` }
 }

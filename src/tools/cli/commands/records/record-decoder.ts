@@ -1,12 +1,15 @@
 import { inlineExecutor } from '../../../../env/threads/executor.ts'
 import { contentBytes, type RecordSpan } from '../../../../protocol/records/record.ts'
+import { withAdvice } from '../../../../util/error-message.ts'
 import { shellOption } from '../../../../util/shell-quote.ts'
 import type { RecordModel } from '../../../admin/models.ts'
 import {
   type DecodedParts,
   partsOf,
   type RecordData,
+  type TypeMismatches,
 } from '../../../record-io/display/record-filter.ts'
+import { acceptLatestSymbols } from '../../../record-io/schemas/latest-symbols.ts'
 import { decodeWithFile } from '../../../record-io/schemas/local-schema.ts'
 import { type DecodedSpan, SpanDecoder } from '../../../record-io/schemas/span-decoder.ts'
 import {
@@ -105,8 +108,12 @@ export class SchemaSources {
     return { key: resolver.fileOf('key'), value: resolver.fileOf('value') }
   }
 
-  /** Like {@link filesOf}, without the project's files that the cluster contradicts. */
-  async confirmedFilesOf(topic: string, notify: (message: string) => void): Promise<SchemaFiles> {
+  /**
+   * Like {@link filesOf}, without the project's files that the cluster contradicts.
+   *
+   * @throws Error if only records contradict the file of a decisive part
+   */
+  async confirmedFilesOf({ topic, notify, decisiveParts }: DecoderOptions): Promise<SchemaFiles> {
     const files = { ...this.filesOf(topic) }
     for (const part of PARTS) {
       const file = this.#resolverOf(topic).assumedFileOf(part)
@@ -114,12 +121,24 @@ export class SchemaSources {
       const { findContradiction } = await import('./cluster-evidence.ts')
       const found = await findContradiction(this.call, await this.store(), topic, part, file)
       if (found === undefined) continue
+      const withFile = `To decode with the file anyway, add ${shellOption(`--${part}-schema`, file.file)}`
+      if (found.subject === undefined && decisiveParts.includes(part)) {
+        const withoutFile =
+          'To filter without it, run the command outside the project, with --bootstrap'
+        throw withAdvice(new Error(found.problem), withFile, withoutFile)
+      }
       files[part] = undefined
-      notify(
-        `${found.problem}. To decode with the file anyway, add ${shellOption(`--${part}-schema`, file.file)}`,
-      )
+      notify(`${found.problem}. ${withFile}`)
     }
     return files
+  }
+
+  acceptLatestSymbols(topic: string, mismatches: TypeMismatches): Promise<void> {
+    const schemas = async () => {
+      const store = await this.store()
+      return (await store.mayHaveSchemas()) ? store.schemas : undefined
+    }
+    return acceptLatestSymbols(mismatches, topic, this.bindings.get(topic), schemas)
   }
 
   #resolverOf(topic: string): SchemaResolver {
@@ -143,6 +162,8 @@ export interface DecoderOptions {
   readonly isRaw: boolean
   /** Whether a filter searches for a date or a time, which needs the types of the values. */
   readonly searchesTime: boolean
+  /** The parts by which a filter selects the records of an export or a resend. */
+  readonly decisiveParts: readonly Part[]
   readonly notify: (message: string) => void
   /** Receive the schemas with which keys and values have been decoded. */
   readonly fieldDecoders: readonly SpanDecoder[]
@@ -179,7 +200,7 @@ export class RecordDecoder {
    * @throws RegistryError if an explicitly specified registry fails
    */
   async decode(models: readonly RecordModel[]): Promise<readonly DecodedRecord[]> {
-    this.#confirmedFiles ??= this.sources.confirmedFilesOf(this.options.topic, this.options.notify)
+    this.#confirmedFiles ??= this.sources.confirmedFilesOf(this.options)
     this.#files = await this.#confirmedFiles
     const records = models.map(recordData)
     const texts = async (part: Part): Promise<readonly (DecodedText | undefined)[]> => {

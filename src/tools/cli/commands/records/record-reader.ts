@@ -116,7 +116,15 @@ export async function selectRecords(
   const isRaw = !FILTER_OPTIONS.some(call.isGiven)
   const max = call.integer('num') ?? Number.POSITIVE_INFINITY
   const printer: RecordPrinter = { ...sink, finish: async () => ({ json: undefined, lines: [] }) }
-  await readSelected(call, printer, { follows: false, max, isRaw, warn, onLoss, topic })
+  await readSelected(call, printer, {
+    follows: false,
+    isWritten: true,
+    max,
+    isRaw,
+    warn,
+    onLoss,
+    topic,
+  })
 }
 
 async function readSelected(
@@ -135,7 +143,7 @@ async function readSelected(
   try {
     if (mode.topic !== undefined) await requireFields(selector, mode.topic)
     const isTruncated = await scan(reading)
-    selector.finish()
+    await selector.finish()
     return await printer.finish(isTruncated)
   } finally {
     await selector.close()

@@ -6,6 +6,7 @@ import {
   type Condition,
   type RecordFilter,
   searchesTime,
+  type TypeMismatches,
 } from '../../../record-io/display/record-filter.ts'
 import {
   type FindMatches,
@@ -20,6 +21,7 @@ import {
   type UntestedRecords,
   untestedWarnings,
 } from '../../../record-io/display/untested-records.ts'
+import { PARTS, type Part } from '../../../record-io/schemas/schema-id-evidence.ts'
 import type { DecodedSpan } from '../../../record-io/schemas/span-decoder.ts'
 import { withUsageErrors } from '../../parsing/usage.ts'
 import { type CommandFilters, commandFilters } from './command-filters.ts'
@@ -29,7 +31,15 @@ import { type DecodedRecord, RecordDecoder, SchemaSources } from './record-decod
 /** Maximum number of records that are decoded together. */
 const CHUNK_RECORDS = 2000
 
+/** The places whose conditions depend on the decoding of a part. */
+const PLACES_OF: Readonly<Record<Part, readonly Condition['place'][]>> = {
+  key: ['any', 'key', 'key json'],
+  value: ['any', 'value', 'json'],
+}
+
 export interface SelectorMode {
+  /** Whether the selection is written to a file or a topic. */
+  readonly isWritten?: boolean
   /** Whether the read has no end, so that problems are reported as they occur. */
   readonly follows: boolean
   /** Whether the command can read several topics, so that a message must name its topic. */
@@ -103,8 +113,14 @@ export class RecordSelector {
     return this.#findMatches(data, decoded)
   }
 
+  async acceptLatestSymbols(mismatches: TypeMismatches): Promise<void> {
+    for (const topic of this.#topics.keys())
+      await this.sources.acceptLatestSymbols(topic, mismatches)
+  }
+
   /** Reports the problems of the filters. @throws UsageError */
-  finish(): void {
+  async finish(): Promise<void> {
+    await this.acceptLatestSymbols(this.filters.mismatches)
     withUsageErrors('invalid filter', () => this.filters.mismatches.check())
     this.#reportProblems()
   }
@@ -118,10 +134,12 @@ export class RecordSelector {
     const notify = (message: string): void => call.notify(this.#aboutTopic(topic, message))
     const { filter, conditions, mismatches, byteConditions } = this.filters
     const spanFilter = new SpanFilter(conditions, mismatches)
+    const isTested = (part: Part) => conditions.some(({ place }) => PLACES_OF[part].includes(place))
     const options = {
       topic,
       isRaw: mode.isRaw,
       searchesTime: conditions.some(searchesTime),
+      decisiveParts: mode.isWritten ? PARTS.filter(isTested) : [],
       notify,
       fieldDecoders: spanFilter.decoders,
     }

@@ -21,7 +21,7 @@ const skip = (): 'skip' => 'skip'
 
 /** Looks for the fields and the enum symbols that conditions name. */
 class NameSearch {
-  readonly #lookups = new TypeMismatches()
+  readonly lookups = new TypeMismatches()
   readonly #equalities: readonly Condition[]
   readonly #tests: readonly RecordFilter[]
   readonly #obstacles: readonly FindObstacle[]
@@ -34,9 +34,7 @@ class NameSearch {
     this.#equalities = conditions
       .map(positiveOf)
       .filter((each) => each.operator === 'is' && !comparesWithNull(each))
-    this.#tests = [...fields, ...this.#equalities].map((each) =>
-      recordFilter([each], this.#lookups),
-    )
+    this.#tests = [...fields, ...this.#equalities].map((each) => recordFilter([each], this.lookups))
     this.#obstacles = fields.map((field) => obstacleFinder([field]))
   }
 
@@ -46,21 +44,21 @@ class NameSearch {
     this.#hasUndecodable ||= this.#obstacles.some((find) => find(data, decoded, false))
     this.#mayHaveEnums ||= this.#hasUndecodable || Boolean(decoded.keyTypes ?? decoded.valueTypes)
     if (this.#lacksField) return false
-    return !this.#mayHaveEnums || this.#equalities.every((each) => this.#lookups.hasSuccess(each))
+    return !this.#mayHaveEnums || this.#equalities.every((each) => this.lookups.hasSuccess(each))
   }
 
   get #lacksField(): boolean {
-    return !this.#hasUndecodable && this.#lookups.absentFields.length > 0
+    return !this.#hasUndecodable && this.lookups.absentFields.length > 0
   }
 
   get lacksName(): boolean {
-    return this.#lacksField || this.#lookups.unknownSymbols.length > 0
+    return this.#lacksField || this.lookups.unknownSymbols.length > 0
   }
 
   /** @throws TypeError if {@link lacksName} */
   check(): void {
-    if (this.#lacksField) this.#lookups.requireFields()
-    this.#lookups.requireSymbols()
+    if (this.#lacksField) this.lookups.requireFields()
+    this.lookups.requireSymbols()
   }
 }
 
@@ -92,7 +90,9 @@ export async function requireFields(
     }
     return false
   }
-  if ((await isFoundIn(ranges)) || !search.lacksName) return
+  if (await isFoundIn(ranges)) return
+  await selector.acceptLatestSymbols(search.lookups)
+  if (!search.lacksName) return
   // The range of a periodic job can lack an optional field.
   const starts = await reader.offsetsAt(EARLIEST)
   const ends = await reader.offsetsAt(LATEST, options.isolation)
@@ -101,5 +101,6 @@ export async function requireFields(
     { topic, partition, from: to, to: offsetIn(ends, topic, partition) },
   ])
   if (await isFoundIn(others)) return
+  await selector.acceptLatestSymbols(search.lookups)
   withUsageErrors('invalid filter', () => search.check())
 }

@@ -14,7 +14,6 @@ import {
   isFileSchema,
   type SchemaOverride,
   SchemaResolver,
-  schemaName,
   type TopicBindings,
   type TopicSchema,
 } from '../../../record-io/schemas/topic-binding.ts'
@@ -26,7 +25,7 @@ import type { CommandContext } from '../../context/command.ts'
 import type { SchemaStore } from '../../context/schema-store.ts'
 import { ProjectBindingsError } from '../../discovery/project-bindings.ts'
 import { UsageError } from '../../parsing/usage.ts'
-import { findContradiction, recentRecord } from './cluster-evidence.ts'
+import { findContradiction, recentRecords } from './cluster-evidence.ts'
 import type { SubjectCall } from './options.ts'
 import { protoPathError, schemaFileOption } from './schema-file-option.ts'
 
@@ -109,7 +108,8 @@ export function requiredBindings(call: CommandContext): Promise<TopicBindings> {
 export const subjectTest =
   (call: CommandContext, store: SchemaStore, topic: string) =>
   async (subject: string, part: Part): Promise<boolean> => {
-    const isBound = (await call.topicBindings()).get(topic)?.[part] !== undefined
+    const bound = (await call.topicBindings()).get(topic)?.[part]
+    const isBound = bound !== undefined && !isFileSchema(bound)
     let denial: string | undefined
     try {
       if (await store.mayHaveSchemas()) {
@@ -139,7 +139,7 @@ export const subjectTest =
 
 /** Without a registry, only the topic's data shows that it has a schema. @throws Error */
 async function refuseSerializedTopic(call: CommandContext, topic: string): Promise<void> {
-  const record = await recentRecord(call, topic)
+  const record = (await recentRecords(call, topic, 1)).at(-1)
   const encoded = record && encodedData(record, 'value')
   if (encoded === undefined || hasSizeOfLong(encoded)) return
   if (!encoded.isInHeader && Number(encoded.schema) >= MAX_LIKELY_ID) return
@@ -186,10 +186,12 @@ export async function importSerializers(
     open: (schema) => serializerOf(store, schema),
     skip: 'add --skip-schemas',
     refuse: (problem, part, schema) => {
-      const name = `--${part}-${isFileSchema(schema) ? 'schema' : 'subject'}`
+      const option = isFileSchema(schema)
+        ? shellOption(`--${part}-schema`, schema.path ?? schema.file)
+        : shellOption(`--${part}-subject`, schema.subject)
       return withAdvice(
         new TypeError(problem),
-        `To serialize the ${part}s, add ${shellOption(name, schemaName(schema))}`,
+        `To serialize the ${part}s, add ${option}`,
         'To store their bytes unchanged, add --skip-schemas',
       )
     },

@@ -411,6 +411,15 @@ t.test('every dump of stored records keeps its bytes', async (t) => {
     const expected = await hexRecords(broker, topic)
     for (const [name, lines] of Object.entries(dumps)) {
       const path = file(`${topic}.jsonl`, `${lines.join('\n')}\n`)
+      if (topic !== 'events' && name !== 'records' && name !== 'consume') {
+        const problem = /both as stored bytes and as text/
+        await t.rejects(command(broker, 'import', topic, path), problem)
+        await t.rejects(command(broker, 'seed', path), problem)
+        await command(broker, 'import', topic, path, '--skip-schemas')
+        expected.push(expected[0]!)
+        t.strictSame(await hexRecords(broker, topic), expected, `${topic} from ${name}`)
+        continue
+      }
       const [result] = await command(broker, 'import', topic, path, '--json')
       t.strictSame(JSON.parse(result!).warnings, [], 'no false alarm about schema ids')
       await command(broker, 'seed', path)
@@ -451,6 +460,43 @@ t.test('a handwritten file is serialized, and one with two readings is refused',
   await broker.seed({ topics })
   const rows = jsonLines({ ...row(null), value: { name: 'a' } }, { ...row(null), value: {} })
   await t.rejects(command(broker, 'import', 'json', rows), /line 2/)
+})
+
+t.test('text that is valid Avro or Protobuf by accident is not stored unserialized', async (t) => {
+  const keys = ['7', '42', '1001']
+  const topics = {
+    long: { keySchema: { file: LONG_AVSC } },
+    proto: {
+      keySchema: { file: file('key.proto', 'syntax = "proto3"; message K { string id = 1; }') },
+    },
+    numbers: { records: keys.map((key) => ({ key, value: 'a' })) },
+    users: { records: [{ key: 'user1', value: 'a' }] },
+  }
+  await using broker = await startBroker({ ...START, seed: { topics } })
+  const importLong = (...rows: object[]) => command(broker, 'import', 'long', jsonLines(...rows))
+  const kcat = (key: string) => ({
+    partition: 0,
+    offset: 0,
+    tstype: 'create',
+    ts: 1e12,
+    key,
+    payload: 'a',
+  })
+  const byHand = (key: string) => ({ partition: 0, key, value: 'a', timestamp: 1e12 })
+  await t.rejects(importLong(...keys.map(kcat)), /rename kcat's payload to value/)
+  await t.rejects(importLong(kcat('7'), kcat('42')), /both as stored bytes and as text/)
+  await t.rejects(importLong(byHand('1'), byHand('2')), /both as stored bytes and as text/)
+  await t.rejects(command(broker, 'resend', 'numbers', '--to', 'long'), /Most keys do not match/)
+  const exported = file('keys.jsonl', '')
+  await command(broker, 'export', 'numbers', exported)
+  await t.rejects(command(broker, 'import', 'long', exported), /some of its keys/)
+  await command(broker, 'export', 'users', exported)
+  await t.rejects(command(broker, 'import', 'proto', exported), /No key matches/)
+
+  await importLong(...keys.map((key) => ({ key, value: 'a' })))
+  await command(broker, 'export', 'long', exported, '--num', '1')
+  await command(broker, 'import', 'long', exported)
+  t.strictSame(await hexRecords(broker, 'long'), ['0e,61', '54,61', 'd20f,61', '0e,61'])
 })
 
 t.test('the output of samsa records warns only about schema ids that it has', async (t) => {
@@ -522,6 +568,31 @@ t.test('a misspelt enum symbol is reported, and stops an export and a resend', a
   )
   const older = await samsa(broker, 'export', 'avro', '--until', '2', '--filter', 's!=NEW')
   t.equal(older.out.split('\n').length, 2, 'a range before that schema')
+})
+
+t.test("a symbol of the topic's current schema is correct before a record uses it", async (t) => {
+  const records = [{ value: { s: 'OPEN' } }]
+  const proto = (symbols: string) =>
+    `syntax = "proto3"; enum S { OPEN = 0; ${symbols} } enum T { RED = 0; } message O { S s = 1; }`
+  const schemas = {
+    'avro-value': { versions: [{ schema: statusAvsc('OPEN') }] },
+    'proto-value': { versions: [{ schemaType: 'PROTOBUF' as const, schema: proto('') }] },
+  }
+  const topics = { avro: { records }, proto: { records }, target: {} }
+  await using broker = await startBroker({ ...START, seed: { schemas, topics } })
+  const latest = {
+    avro: file('latest.avsc', statusAvsc('OPEN', 'LOST')),
+    proto: file('latest.proto', proto('LOST = 1;')),
+  }
+  for (const [topic, path] of Object.entries(latest)) {
+    const select = (...args: string[]) => command(broker, 'export', topic, '--filter', ...args)
+    t.equal((await select('s!=LOST', '--value-schema', path)).length, 1)
+    await samsa(broker, 'schemas', 'register', `${topic}-value`, path)
+    t.equal((await select('s!=LOST')).length, 1)
+    await t.rejects(select('s!=RED'), /has no symbol RED.*OPEN and LOST/)
+    const conditions = [{ place: 'json', name: 's', operator: 'is not', text: 'LOST' }]
+    await t.resolves(http(broker, `/console/api/topics/${topic}/resend`, { conditions }))
+  }
 })
 
 t.test("a later seed's null leaves the records of an earlier seed serialized", async (t) => {
