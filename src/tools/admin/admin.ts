@@ -1,5 +1,6 @@
 import type { RequestClient } from '../../client/node-client.ts'
 import { MAX_RECORDS_PER_USER_OP } from '../../controller/decision.ts'
+import { pause } from '../../env/time/clock.ts'
 import { ConfigResourceType } from '../../metadata/config/resource.ts'
 import { ErrorCode, errorName, KafkaError } from '../../protocol/errors.ts'
 import {
@@ -28,6 +29,7 @@ import {
 import { groupByTopic } from '../../protocol/topic-partition.ts'
 import type { Brokers } from '../cluster-client/brokers.ts'
 import { commitOffsets } from '../cluster-client/group-offsets.ts'
+import { listLogEnd } from '../cluster-client/list-offsets.ts'
 import { queryPartition } from '../cluster-client/partition-query.ts'
 import { applyConcurrently, type Outcome, requireAllApplied } from './changes.ts'
 import { alterConfigs } from './configs.ts'
@@ -40,6 +42,9 @@ const CREATE_TOPICS_VERSION = 7
 const CREATE_PARTITIONS_VERSION = 3
 /** The last version that identifies topics only by name. */
 const DELETE_TOPICS_VERSION = 5
+/** Time in ms that a purge waits for the replication of the last records. */
+const REPLICATION_MS = 3000
+const REPLICATION_POLL_MS = 100
 /** The DeleteRecords offset that stands for the high watermark. */
 const HIGH_WATERMARK = -1
 const DELETE_GROUPS_VERSION = 2
@@ -182,15 +187,36 @@ export class Admin {
     })
   }
 
-  /** Deletes all records up to the high watermark. */
+  /** Deletes all records. @throws KafkaError, also if some are not replicated and therefore remain */
   purge(name: string, partitions: readonly number[]): Promise<void> {
     return applyConcurrently(
       'emptied',
       partitions.map((each) => ({
         name: `${name}-${each}`,
-        apply: () => this.deleteRecords(name, each, HIGH_WATERMARK),
+        apply: () => this.#empty(name, each),
       })),
     )
+  }
+
+  async #empty(topic: string, partition: number): Promise<void> {
+    const brokers = this.brokers()
+    // Another broker may not support that query. The deletion reports any other failure.
+    const end = await listLogEnd(brokers, { topic, partition }).then(
+      ({ errorCode, offset }) => (errorCode === ErrorCode.NONE ? offset : 0),
+      () => 0,
+    )
+    const deadlineMs = brokers.clock.monotonicMs() + REPLICATION_MS
+    for (;;) {
+      const start = await this.deleteRecords(topic, partition, HIGH_WATERMARK)
+      if (start >= end) return
+      if (brokers.clock.monotonicMs() >= deadlineMs) {
+        throw new KafkaError(
+          ErrorCode.NOT_ENOUGH_REPLICAS,
+          `${topic}-${partition} still has the offsets ${start} to ${end - 1}, which cannot be deleted until they are replicated. Start the stopped brokers, and try again`,
+        )
+      }
+      await pause(brokers.clock, REPLICATION_POLL_MS)
+    }
   }
 
   /** Deletes the records before an offset. Concurrent calls share their requests. @returns the new low watermark */

@@ -10,6 +10,8 @@ import { namedError } from './response-errors.ts'
 
 const LIST_OFFSETS_VERSION = 11
 const CONSUMER = -1
+/** The replica id of a tool, which also sees the records that are not replicated yet. */
+const DEBUGGER = -2
 const TIMEOUT_MS = 30_000
 export const READ_UNCOMMITTED = 0
 export const READ_COMMITTED = 1
@@ -41,13 +43,17 @@ export type OffsetQuery<Partition = TopicPartition> = (
  *
  * @param timestamp milliseconds since the Unix epoch, or a special value such as {@link LATEST}
  */
-export function timestampQuery(timestamp: bigint, isolationLevel = READ_UNCOMMITTED): OffsetQuery {
+export function timestampQuery(
+  timestamp: bigint,
+  isolationLevel = READ_UNCOMMITTED,
+  replicaId = CONSUMER,
+): OffsetQuery {
   return async (broker, wanted) => {
     const topics = groupByTopic(wanted).map(([name, own]) => ({
       name,
       partitions: own.map(({ partition }) => ({ partitionIndex: partition, timestamp })),
     }))
-    const request = { replicaId: CONSUMER, isolationLevel, topics, timeoutMs: TIMEOUT_MS }
+    const request = { replicaId, isolationLevel, topics, timeoutMs: TIMEOUT_MS }
     const response = await broker.send(
       ListOffsetsRequest,
       ListOffsetsResponse,
@@ -72,6 +78,19 @@ export function listOffset(
     send: async (leader, all) => inOrderOf(all, await timestampQuery(timestamp)(leader, all)),
   }
   return queryPartition(brokers, query, partition, options)
+}
+
+/** Like {@link listOffset}, for the end of the leader's log, which can exceed the high watermark. @throws KafkaError */
+export function listLogEnd(
+  brokers: Pick<Brokers, 'leader' | 'queryLeader'>,
+  partition: TopicPartition,
+): Promise<OffsetResult> {
+  const send = timestampQuery(LATEST, READ_UNCOMMITTED, DEBUGGER)
+  const query: PartitionQuery<TopicPartition, OffsetResult> = {
+    key: 'ListOffsets of the log end',
+    send: async (leader, all) => inOrderOf(all, await send(leader, all)),
+  }
+  return queryPartition(brokers, query, partition)
 }
 
 /** Sends one request per leader, and omits leaderless partitions. @throws KafkaError */

@@ -3,7 +3,7 @@ import type { Admin } from '../../admin/admin.ts'
 import { requireEmpty } from '../../admin/groups.ts'
 import { committedOffsets, describeGroup } from '../../admin/inspect/groups.ts'
 import { partitionIndexes, partitionOffsets } from '../../admin/inspect/offsets.ts'
-import { shareOffsets } from '../../admin/inspect/share-groups.ts'
+import { completedShareOffsets, shareOffsets } from '../../admin/inspect/share-groups.ts'
 import {
   type Position,
   previewPosition,
@@ -76,14 +76,18 @@ export async function planReset(
   return steps
 }
 
-/** Returns the committed offsets, or the start offsets of a share group. */
+/** Returns the committed offsets, or those up to which a share group has completed its records. */
 async function knownOffsets(
   brokers: Brokers,
   groupId: string,
 ): Promise<readonly CommittedOffset[]> {
   const committed = await committedOffsets(brokers, groupId)
   if (committed.length > 0) return committed
-  return (await shareOffsets(brokers, groupId)).filter(({ offset }) => offset >= 0)
+  const started = await shareOffsets(brokers, groupId)
+  if (started.length === 0) return []
+  return (await completedShareOffsets(brokers, groupId, started)).filter(
+    ({ offset }) => offset >= 0,
+  )
 }
 
 /**

@@ -83,6 +83,18 @@ t.test('the time without a commit excludes an idle period', async (t) => {
   t.ok(await isNotedAfter(100_000, END + 1))
 })
 
+t.test('a member is not blamed for an offset that a reset has set', async (t) => {
+  const broker = await start(t)
+  const client = await new Client(broker, 'billing').join()
+  await client.consume(0, 1)
+  await client.leave()
+  const isBlamed = async () =>
+    (await diagnoseLater(broker)).notes.some(({ rule }) => rule === 'left-uncommitted')
+  t.ok(await isBlamed())
+  await broker.group('billing').commit({ a: 3 })
+  t.notOk(await isBlamed())
+})
+
 t.test('an unowned partition outlasts its group, until another group reads it', async (t) => {
   const broker = await start(t)
   const subscribing = (metadata: Buffer) => ({

@@ -104,14 +104,7 @@ function BrokerLine({
       )}
       {(state === 'running' || state === 'failed') && (
         <>
-          <button
-            type="button"
-            aria-label={`Isolate ${name}`}
-            title="Block traffic between this broker and the other nodes. Clients can still connect."
-            onClick={perform('/network/isolate', { nodeId })}
-          >
-            Isolate
-          </button>
+          <IsolationButton nodeId={nodeId} faults={faults} perform={perform} />
           <button
             type="button"
             aria-label={`Pause ${name}`}
@@ -141,6 +134,28 @@ function BrokerLine({
         </>
       )}
     </li>
+  )
+}
+
+function IsolationButton({
+  nodeId,
+  faults,
+  perform,
+}: Pick<BrokerLineProps, 'faults' | 'perform'> & { readonly nodeId: number }) {
+  const isIsolated = faults.some((each) => each.nodeId === nodeId && each.kind === 'isolated')
+  return (
+    <button
+      type="button"
+      aria-label={isIsolated ? `Heal all, including broker ${nodeId}` : `Isolate broker ${nodeId}`}
+      title={
+        isIsolated
+          ? 'Heal the network, which ends every isolation and delay'
+          : 'Block traffic between this broker and the other nodes. Clients can still connect.'
+      }
+      onClick={isIsolated ? perform('/network/heal') : perform('/network/isolate', { nodeId })}
+    >
+      {isIsolated ? 'Heal all' : 'Isolate'}
+    </button>
   )
 }
 

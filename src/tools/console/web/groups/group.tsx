@@ -132,6 +132,7 @@ function Head({ group, reload }: { group: DiagnosedGroup; reload: () => void }) 
         </button>
         <ConfirmButton
           action="Delete group"
+          disabled={state === 'Dead'}
           target={`${groupId}/${members.length > 0 || commits}`}
           obstacle={
             members.length > 0 &&

@@ -15,7 +15,7 @@ const MEANINGS: Readonly<Record<string, string>> = {
   CompletingRebalance: 'waiting for the group leader to assign partitions',
   Assigning: 'computing a new target assignment',
   Reconciling: 'members are converging on the target assignment',
-  Dead: 'the group was deleted',
+  Dead: 'the group does not exist',
 }
 
 /** Shows Kafka's name for a group state with an explanation. */

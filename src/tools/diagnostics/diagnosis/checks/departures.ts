@@ -89,7 +89,7 @@ export async function* abandonedBatches(evidence: Evidence): AsyncIterable<Subje
     // A broker that stops closes the connections of running consumers.
     if (member.leftMs === undefined && !member.connection.isClosedByClient) continue
     const reader = uncommittedRead(member, place, evidence)
-    if (reader === undefined || wasRewound(member, place, evidence)) continue
+    if (reader === undefined || wasReset(member, place, evidence)) continue
     const found = await explainDeparture(place, reader, evidence)
     if (found.rule === 'left-uncommitted' && commitsOnlyOtherTopics(place)) continue
     yield about(groupSubject(place.group.groupId), found)
@@ -102,22 +102,16 @@ function commitsOnlyOtherTopics({ group, topic }: ConsumedPartition): boolean {
   return committed.length > 0 && committed.every((each) => each.topic !== topic)
 }
 
-/** Whether the group's offset was reset or deleted after a member had committed a later one. */
-function wasRewound(
-  member: MemberHistory,
-  place: ConsumedPartition,
-  { history }: Evidence,
-): boolean {
+/** Whether the group's offset was reset or deleted after a member's last commit. */
+function wasReset(member: MemberHistory, place: ConsumedPartition, { history }: Evidence): boolean {
   // Without progress, its commits were rejected.
   if (member.progressMs === NEVER) return false
-  return history.connections
+  const commits = history.connections
     .filter((each) => each === member.connection || each.memberIds.has(member.memberId))
     .flatMap(({ lookups }) => [...(lookups.groups.get(member.groupId)?.offsets.values() ?? [])])
-    .some(
-      (each) =>
-        history.nameOf(each) === partitionName(place) &&
-        (each.committed ?? -1) > (place.committed ?? -1),
-    )
+    .filter((each) => history.nameOf(each) === partitionName(place))
+    .flatMap(({ committed }) => committed ?? [])
+  return commits.length > 0 && Math.max(...commits) !== place.committed
 }
 
 /** Returns the connection on which a former member received records after the committed offset. */

@@ -35,11 +35,12 @@ export const aclsFor = (principal: string, permission: Permission): readonly Mis
 
 /** Consumers and producers first fail at a lookup. The operation that they need next includes DESCRIBE. */
 function intendedOperations(
-  { api }: Failure,
+  { api, connection }: Failure,
   { operation, type }: Permission,
 ): readonly AclOperation[] {
   if (operation !== DESCRIBE) return [operation]
-  if (api === 'Metadata') return [READ, WRITE]
+  if (api === 'Metadata') return connection.lookups.groups.size > 0 ? [READ] : [READ, WRITE]
+  if (api?.endsWith('GroupHeartbeat') && type === ResourceType.TOPIC) return [READ]
   if (api === 'FindCoordinator') return [type === ResourceType.GROUP ? READ : WRITE]
   return [operation]
 }

@@ -4,6 +4,7 @@ import { type Random, seededRandom } from '../../../../../src/env/random.ts'
 import { type BrokerOptions, startBroker, startCluster } from '../../../../../src/index.ts'
 import { writeMessageSet } from '../../../../../src/protocol/records/legacy/message-set.ts'
 import type { FetchRequest, FetchResponse } from '../../../../../src/protocol/schema/fetch.ts'
+import { planReset } from '../../../../../src/tools/console/groups/reset.ts'
 import type {
   GroupsResponse,
   SearchedTopics,
@@ -18,7 +19,7 @@ import {
 import type { Condition } from '../../../../../src/tools/record-io/display/record-filter.ts'
 import { assertMatch } from '../../../../support/assert-match.ts'
 import { Fixture } from '../../../../support/broker-fixture.ts'
-import { startKafka } from '../../../../support/client/kafka-fixture.ts'
+import { kafkaAt, startKafka } from '../../../../support/client/kafka-fixture.ts'
 import { ShareMember } from '../../../../support/share-member.ts'
 
 const HIT: Condition = { place: 'any', operator: 'contains', text: 'hit' }
@@ -245,4 +246,7 @@ t.test('a share group has committed past the records that it has accepted', asyn
   await member.acknowledge({ topic: 'jobs', first: 0, last: 1 })
   t.strictSame(await notCommittedBy(1), [])
   t.strictSame(await notCommittedBy(2), ['workers'], 'a later record')
+  const { brokers } = await kafkaAt(t, fixture.broker.bootstrapServers)
+  const steps = await planReset(brokers, 'workers', 'jobs', undefined, { offset: 1 })
+  assertMatch(t, steps, [{ from: 2, to: 1 }], 'the preview of a reset shows its direction')
 })

@@ -291,6 +291,31 @@ t.test('a saved capture does not attribute an injected error to its typical caus
   t.notMatch(story.causes.join(), /Typical/)
 })
 
+t.test('a purge reports the records that it cannot delete below the minimum ISR', async (t) => {
+  const cluster = await startCluster({ controlPort: 0 })
+  t.teardown(() => cluster.close())
+  const call = callerOf(cluster)
+  const orders = await cluster.createTopic('orders', {
+    replicas: 3,
+    configs: { 'min.insync.replicas': 3 },
+  })
+  const leader = await cluster.waitForLeader('orders')
+  const follower = cluster.brokers.find((each) => each !== leader)!
+  const producer = new Kafka({
+    ...cluster.clients.kafkajs(),
+    logLevel: logLevel.NOTHING,
+  }).producer()
+  t.teardown(() => producer.disconnect())
+  await producer.connect()
+  await follower.stop()
+  await producer.send({ topic: 'orders', acks: 1, messages: [{ value: 'a' }, { value: 'b' }] })
+  t.match((await call('topics/orders/purge', {})).error.message, /still has the offsets 0 to 1/)
+  await follower.start()
+  await cluster.waitForInSync('orders')
+  t.strictSame(await call('topics/orders/purge', {}), {})
+  t.equal(await orders.count(), 0)
+})
+
 t.test('an unexpected error shows its message, and where the log is', async (t) => {
   const handle = () => Promise.reject(new RangeError('a bug'))
   const routes = [route({ method: 'GET', path: '/bug', handle })]
