@@ -25,7 +25,7 @@ export const SUMMARY: Readonly<Record<string, TableOptions>> = {
     peers: [APACHE_KAFKA],
     rows: /MB\/s$|^(produce 16 KB:|1 MB fetches|single records)/,
   },
-  groups: { rows: /until stable|ms CPU$|resident/ },
+  groups: { rows: /until stable, ms$|resident/ },
 } satisfies Record<PageBenchmark, TableOptions>
 
 const readJson = (path: string) => JSON.parse(readFileSync(path, 'utf8'))
