@@ -45,7 +45,7 @@ function trendText(trend: LagTrend, isExact: boolean): string {
   if (producedPerSecond === null) return 'The trend has not been measured.'
   switch (kind) {
     case 'unknown':
-      return `The trend is unknown: in ${formatDuration(watchedMs)}, a lagging consumer committed too rarely for a comparison.`
+      return `The trend is unknown: in ${formatDuration(watchedMs)}, the lagging partitions had too few commits for a comparison.`
     case 'no-commits':
       return `${consumers > 1 ? 'A consumer' : 'The group'} has had a lag and committed no progress in the last ${formatDuration(quietMs!)}.`
     case 'growing':

@@ -9,8 +9,8 @@ import { anyObject, flag, integer, list, number, object, text } from '../../http
 import { decodedRows } from '../../record-io/display/decoded-rows.ts'
 import { exportedLine, exportText } from '../../record-io/display/export-lines.ts'
 import type { StoredRecord } from '../../record-io/display/message-row.ts'
+import { acceptDeclaredNames } from '../../record-io/schemas/declared-names.ts'
 import { SchemaCollector } from '../../record-io/schemas/exported-schemas.ts'
-import { acceptLatestSymbols } from '../../record-io/schemas/latest-symbols.ts'
 import { parseWithRecords } from '../../record-io/values/exact-records.ts'
 import { checkRecord, type RecordSeed } from '../../record-io/values/record-seed.ts'
 import { produceRecords } from '../../record-io/write/produce-records.ts'
@@ -311,9 +311,15 @@ const resendRoute = (writes: RunningWrites): Route<ConsoleContext> =>
           abort.signal,
         )
         await query.checkFilter()
-        query.mismatches.requireFields()
         const binding = context.bindings?.().get(params.topic!)
-        await acceptLatestSymbols(query.mismatches, params.topic!, binding, () => context.schemas())
+        await acceptDeclaredNames(
+          query.mismatches,
+          selection.conditions ?? [],
+          params.topic!,
+          binding,
+          () => context.schemas(),
+        )
+        query.mismatches.requireFields()
         query.mismatches.requireSymbols()
         const warnings = [...preview.warnings, ...query.mismatches.notices]
         if (confirm === undefined) return { ...preview, warnings, topicId: currentId }

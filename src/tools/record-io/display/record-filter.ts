@@ -105,6 +105,9 @@ export class TypeMismatches {
   /** The symbols of the enums that lack a condition's operand, with the last of those enums. */
   readonly #enums = new Map<Condition, { last?: EnumSymbols; readonly symbols: Set<string> }>()
 
+  /** The absent fields that are no misspellings, because the topic's schema declares them. */
+  readonly declaredFields = new Set<string>()
+
   addLookup(path: string, isFound: boolean): void {
     if (!this.#fields.get(path)) this.#fields.set(path, isFound)
   }
@@ -185,7 +188,7 @@ export class TypeMismatches {
 
   /** For a selection that is written somewhere. @throws TypeError if no tested record had the field of a condition */
   requireFields(): void {
-    const [path] = this.absentFields
+    const path = this.absentFields.find((each) => !this.declaredFields.has(each))
     if (path !== undefined) throw new TypeError(`no record has the field ${path}`)
   }
 

@@ -357,6 +357,15 @@ t.test('an offset outside the log is reported', async (t) => {
   assertMatch(t, await describe('beyond'), { lag: null, offsets: [{ lag: null, outsideLog }] })
   assertMatch(t, await describe('deleted'), { lag: 10, offsets: [{ lag: 10, outsideLog }] })
   for (const id of ['first', 'last']) t.equal((await describe(id)).offsets[0].outsideLog, undefined)
+  const committed = await run([
+    'groups',
+    'commit',
+    'beyond',
+    'jobs=101',
+    '-b',
+    broker.bootstrapServers,
+  ])
+  assertMatch(t, committed, { lag: null })
   const { notes } = await diagnoseLater(broker)
   assertMatch(
     t,

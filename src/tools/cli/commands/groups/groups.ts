@@ -333,10 +333,13 @@ async function newOffsets(call: ResetCall, position: Position): Promise<NewOffse
   return offsets
 }
 
-const commitOutput = (json: Of<typeof CommittedOffsets>, change: string): CommandOutput => ({
-  ...offsetsOutput(json),
-  terminalLines: [cell(`${change}; its lag is ${shownLag(json) ?? 'unknown'}`)],
-})
+function commitOutput(report: Of<typeof CommittedOffsets>, change: string): CommandOutput {
+  const json = withoutInvalidLags(report)
+  return {
+    ...offsetsOutput(json),
+    terminalLines: [cell(`${change}; its lag is ${shownLag(json) ?? 'unknown'}`)],
+  }
+}
 
 export function groupOutput(json: Of<typeof Group>) {
   const hasTasks = json.type === 'streams'

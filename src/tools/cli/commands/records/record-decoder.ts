@@ -4,12 +4,13 @@ import { withAdvice } from '../../../../util/error-message.ts'
 import { shellOption } from '../../../../util/shell-quote.ts'
 import type { RecordModel } from '../../../admin/models.ts'
 import {
+  type Condition,
   type DecodedParts,
   partsOf,
   type RecordData,
   type TypeMismatches,
 } from '../../../record-io/display/record-filter.ts'
-import { acceptLatestSymbols } from '../../../record-io/schemas/latest-symbols.ts'
+import { acceptDeclaredNames } from '../../../record-io/schemas/declared-names.ts'
 import { decodeWithFile } from '../../../record-io/schemas/local-schema.ts'
 import { type DecodedSpan, SpanDecoder } from '../../../record-io/schemas/span-decoder.ts'
 import {
@@ -133,12 +134,16 @@ export class SchemaSources {
     return files
   }
 
-  acceptLatestSymbols(topic: string, mismatches: TypeMismatches): Promise<void> {
+  acceptDeclaredNames(
+    topic: string,
+    mismatches: TypeMismatches,
+    conditions: readonly Condition[],
+  ): Promise<void> {
     const schemas = async () => {
       const store = await this.store()
       return (await store.mayHaveSchemas()) ? store.schemas : undefined
     }
-    return acceptLatestSymbols(mismatches, topic, this.bindings.get(topic), schemas)
+    return acceptDeclaredNames(mismatches, conditions, topic, this.bindings.get(topic), schemas)
   }
 
   #resolverOf(topic: string): SchemaResolver {

@@ -113,14 +113,14 @@ export class RecordSelector {
     return this.#findMatches(data, decoded)
   }
 
-  async acceptLatestSymbols(mismatches: TypeMismatches): Promise<void> {
+  async acceptDeclaredNames(mismatches: TypeMismatches): Promise<void> {
     for (const topic of this.#topics.keys())
-      await this.sources.acceptLatestSymbols(topic, mismatches)
+      await this.sources.acceptDeclaredNames(topic, mismatches, this.conditions)
   }
 
   /** Reports the problems of the filters. @throws UsageError */
   async finish(): Promise<void> {
-    await this.acceptLatestSymbols(this.filters.mismatches)
+    await this.acceptDeclaredNames(this.filters.mismatches)
     withUsageErrors('invalid filter', () => this.filters.mismatches.check())
     this.#reportProblems()
   }

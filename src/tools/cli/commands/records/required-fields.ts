@@ -91,7 +91,7 @@ export async function requireFields(
     return false
   }
   if (await isFoundIn(ranges)) return
-  await selector.acceptLatestSymbols(search.lookups)
+  await selector.acceptDeclaredNames(search.lookups)
   if (!search.lacksName) return
   // The range of a periodic job can lack an optional field.
   const starts = await reader.offsetsAt(EARLIEST)
@@ -101,6 +101,6 @@ export async function requireFields(
     { topic, partition, from: to, to: offsetIn(ends, topic, partition) },
   ])
   if (await isFoundIn(others)) return
-  await selector.acceptLatestSymbols(search.lookups)
+  await selector.acceptDeclaredNames(search.lookups)
   withUsageErrors('invalid filter', () => search.check())
 }

@@ -74,7 +74,7 @@ export const PROGRESS_RULES = {
       'A consumer cannot fetch from that offset, so `auto.offset.reset` decides where it continues.',
     remedy: (context) => [
       `To read the remaining records, set ${context.setting('auto.offset.reset=earliest')}.`,
-      readFromStart(context),
+      readFromStart(context, 'To move the offset to the start of the log'),
     ],
   },
   'offset-deleted': {

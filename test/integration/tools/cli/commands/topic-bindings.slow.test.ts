@@ -570,6 +570,25 @@ t.test('a misspelt enum symbol is reported, and stops an export and a resend', a
   t.equal(older.out.split('\n').length, 2, 'a range before that schema')
 })
 
+t.test('a declared field is correct before a record sets it', async (t) => {
+  const proto = file(
+    'optional.proto',
+    'syntax = "proto3"; message O { int32 id = 1; optional string note = 2; }',
+  )
+  const topics = { orders: { valueSchema: { file: proto }, records: [{ value: { id: 1 } }] } }
+  await using broker = await startBroker({ ...START, seed: { topics } })
+  const exported = (filter: string) => samsa(broker, 'export', 'orders', '--filter', filter)
+  for (const filter of ['note=x', 'note'])
+    assertMatch(t, await exported(filter), {
+      out: '',
+      notices: [/no record tested has the field note/],
+    })
+  for (const filter of ['noet=x', 'id.note!=x'])
+    await t.rejects(exported(filter), /no record has the field/)
+  const conditions = [{ place: 'json', name: 'note', operator: 'exists' }]
+  t.match(await http(broker, '/console/api/topics/orders/resend', { conditions }), { count: 0 })
+})
+
 t.test("a symbol of the topic's current schema is correct before a record uses it", async (t) => {
   const records = [{ value: { s: 'OPEN' } }]
   const proto = (symbols: string) =>

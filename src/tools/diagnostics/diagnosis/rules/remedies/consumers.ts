@@ -80,7 +80,10 @@ export const handleFailure: Remedy = (context) => [
 ]
 
 /** Returns a sentence with the commands that move a group to the start of its unread partitions, or of its topics. */
-export function readFromStart(context: RemedyContext): string | undefined {
+export function readFromStart(
+  context: RemedyContext,
+  purpose = 'To read the skipped records',
+): string | undefined {
   const { groupId, topics = [], unreadPartitions = [], command } = context
   if (groupId === undefined) return undefined
   const reset = (options: readonly string[]): string =>
@@ -93,7 +96,7 @@ export function readFromStart(context: RemedyContext): string | undefined {
     const partitions = [...new Set(own.map(({ partition }) => partition))].sort((a, b) => a - b)
     return reset(['--topic', topic, '--partition', partitions.join()])
   })
-  return `To read the skipped records, stop the group's consumers and run ${commands.join(' and ')}.`
+  return `${purpose}, stop the group's consumers and run ${commands.join(' and ')}.`
 }
 
 export const readAgain: Remedy = (context) => [
