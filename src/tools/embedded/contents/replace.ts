@@ -16,7 +16,7 @@ import type { UndoStore } from './undo.ts'
  */
 export type UndoState = 'kept' | 'unneeded' | 'earlier' | 'impossible'
 
-/** What has become of the previous contents. */
+/** The effect of a replacement on the previous contents. */
 export interface Removal {
   readonly undo: UndoState
   /** The topics that had records which neither the new contents nor the seeds have. */

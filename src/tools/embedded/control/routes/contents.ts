@@ -118,7 +118,7 @@ const resetRoutes = (changeLock: Mutex): readonly Route<ControlContext>[] => [
   }),
 ]
 
-/** What a reset would delete. */
+/** The predicted effect of a reset. */
 export interface ResetPreview {
   /** The topics with records that the seed lacks. Empty for the broker of a test, which expects to lose them. */
   readonly topics: readonly string[]

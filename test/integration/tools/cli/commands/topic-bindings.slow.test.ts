@@ -577,12 +577,13 @@ t.test('a declared field is correct before a record sets it', async (t) => {
   )
   const topics = { orders: { valueSchema: { file: proto }, records: [{ value: { id: 1 } }] } }
   await using broker = await startBroker({ ...START, seed: { topics } })
-  const exported = (filter: string) => samsa(broker, 'export', 'orders', '--filter', filter)
-  for (const filter of ['note=x', 'note'])
-    assertMatch(t, await exported(filter), {
-      out: '',
-      notices: [/no record tested has the field note/],
-    })
+  const notices: string[] = []
+  const io = { notify: (notice: string) => void notices.push(notice), printStderr: () => {} }
+  const environment = { SAMSA_CONTROL_URL: broker.controlUrl }
+  const exported = (filter: string) =>
+    runCommand('export', ['orders', '--filter', filter], environment, undefined, io)
+  for (const filter of ['note=x', 'note']) t.strictSame(await exported(filter), [], filter)
+  t.strictSame(notices, Array(2).fill('no record tested has the field note'))
   for (const filter of ['noet=x', 'id.note!=x'])
     await t.rejects(exported(filter), /no record has the field/)
   const conditions = [{ place: 'json', name: 'note', operator: 'exists' }]
