@@ -1,8 +1,9 @@
 /** `Buffer.copy` has a fixed cost of about 75 ns, in which a loop copies this number of bytes. */
-const MIN_NATIVE_COPY = 256
+const MIN_NATIVE_COPY = 384
 /** A shorter buffer is copied byte by byte. */
 const MIN_WHOLE_COPY = 16
 const MAX_ESTIMATED_TEXT = 64 * 1024
+const WORD_BYTES = 8
 const ZERO = 0x30
 
 /** Untouched memory costs nothing, so a buffer of moderate size grows in large steps. */
@@ -32,12 +33,17 @@ export class RangeCopier {
     }
     const sourceView = this.#sourceView!
     const targetView = this.#targetView!
-    let from = start
-    let to = targetStart
-    for (; from + 4 <= end; from += 4, to += 4)
-      targetView.setInt32(to, sourceView.getInt32(from, true), true)
-    while (from < end) target[to++] = source[from++]!
-    return to
+    const shift = targetStart - start
+    if (end - start < WORD_BYTES) {
+      for (let at = start; at < end; at++) target[at + shift] = source[at]!
+      return end + shift
+    }
+    // Optimized code moves these words without creating a BigInt. The last one can overlap the one before it.
+    const last = end - WORD_BYTES
+    for (let at = start; at < last; at += WORD_BYTES)
+      targetView.setBigInt64(at + shift, sourceView.getBigInt64(at, true), true)
+    targetView.setBigInt64(last + shift, sourceView.getBigInt64(last, true), true)
+    return end + shift
   }
 }
 

@@ -34,6 +34,9 @@ import { settleToken } from './unconfirmed-rows.ts'
 import { requireUnusedToken } from './used-token.ts'
 import { WriteProgress } from './write-progress.ts'
 
+/** The number of records that the search for plain data unpacks at a time. It usually ends with the first. */
+const CHECKED_ROWS = 1000
+
 /** Records that have passed the checks of their target topics. */
 export interface ResendPlan {
   readonly targets: readonly TopicCount[]
@@ -171,7 +174,10 @@ class RecordResend {
 
   async *#recordsOf(target: string, earlier: WriteProgress): AsyncGenerator<readonly RecordData[]> {
     for await (const { topic, records, rows } of this.#unwritten(earlier)) {
-      if (topic === target) yield rows.map((row) => records.recordAt(row))
+      if (topic !== target) continue
+      for (let start = 0; start < rows.length; start += CHECKED_ROWS) {
+        yield rows.slice(start, start + CHECKED_ROWS).map((row) => records.recordAt(row))
+      }
     }
   }
 
