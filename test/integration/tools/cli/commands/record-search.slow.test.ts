@@ -250,7 +250,7 @@ t.test('the latest values omit aborted records, and end at an open transaction',
   const response = await fetch(`${broker.controlUrl}/console/api/topics/t/latest-values`, init)
   const warnings = ['The values of t-0 end at offset 4, where a transaction is open']
   const { only, ...rest } = JSON.parse(await response.text())
-  t.strictSame([only.offsets, rest], [{ 0: '0' }, { keyCount: 1, warnings }])
+  t.strictSame([only.offsets, rest], [{ 0: '0' }, { keyCount: 1, hasGaps: true, warnings }])
 })
 
 t.test('the console reports latest values that are gone, or of a deleted topic', async (t) => {
