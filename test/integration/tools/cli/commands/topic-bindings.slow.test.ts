@@ -90,6 +90,18 @@ async function http(broker: RunningBroker, path: string, body?: object) {
 const PAGE = '/console/api/topics/events'
 const FIRST_PAGE = { at: { edge: 'oldest' }, direction: 'after' }
 
+/** Reads all rows of partition 0. A page ends early if the start of the decoder has used up its time. */
+async function rowsOfEvents(broker: RunningBroker, query: object = {}) {
+  let page = await http(broker, `${PAGE}/messages`, { ...FIRST_PAGE, ...query })
+  const rows = [...page.rows]
+  while (page.after[0] < page.ends[0]) {
+    const at = { offsets: page.after }
+    page = await http(broker, `${PAGE}/messages`, { ...FIRST_PAGE, ...query, at })
+    rows.push(...page.rows)
+  }
+  return rows
+}
+
 async function produceInConsole(broker: RunningBroker, json: string): Promise<void> {
   const { subject, message } = (await http(broker, `${PAGE}/schemas`)).value
   const owner = subject ? `/console/api/schemas/${subject}` : PAGE
@@ -158,8 +170,8 @@ const READERS: Readonly<Record<string, (broker: RunningBroker) => Promise<readon
   consume: async (broker) =>
     (await command(broker, 'consume', 'events', '--exit')).map((line) => JSON.parse(line)),
   'the console': async (broker) =>
-    (await http(broker, `${PAGE}/messages`, FIRST_PAGE)).rows.map(
-      (row: { value: { decoded: { json: string } } }) => JSON.parse(row.value.decoded.json),
+    (await rowsOfEvents(broker)).map((row: { value: { decoded: { json: string } } }) =>
+      JSON.parse(row.value.decoded.json),
     ),
 }
 
@@ -236,7 +248,7 @@ t.test('filters, generators, previews and replays use a schema file', async (t) 
     ['"k" {"count":6}'],
   )
   const conditions = [{ place: 'json', name: 'count', operator: 'is', text: '5' }]
-  t.equal((await http(broker, `${PAGE}/messages`, { ...FIRST_PAGE, conditions })).rows.length, 3)
+  t.equal((await rowsOfEvents(broker, { conditions })).length, 3)
   t.match(await http(broker, `${PAGE}/example`), { json: /"meta"/ })
   t.match((await command(broker, 'generate', 'events', '--dry-run')).join('\n'), /"meta"/)
   const schema = file(
@@ -701,17 +713,14 @@ t.test(
       { place: 'json', name: 'f0' },
       { place: 'json', name: 'n' },
     ]
-    const [row] = (await http(broker, `${PAGE}/messages`, { ...FIRST_PAGE, columns })).rows
+    const [row] = await rowsOfEvents(broker, { columns })
     t.equal(row.value.decoded.readable, text)
     t.strictSame(row.cells, ['2027-07-01', '1'])
     for (const wanted of ['2027-07-01', '1969-12', '10:00:00.500', '21000']) {
       const [found] = await command(broker, 'records', 'events', '--json', '--search', wanted)
       t.equal(JSON.parse(found!).records.length, 1, wanted)
       const conditions = [{ place: 'any', operator: 'contains', text: wanted }]
-      t.equal(
-        (await http(broker, `${PAGE}/messages`, { ...FIRST_PAGE, conditions })).rows.length,
-        1,
-      )
+      t.equal((await rowsOfEvents(broker, { conditions })).length, 1)
     }
     t.strictSame(await command(broker, 'consume', 'events', '-e', '--search', '2027-07-02'), [])
   },
