@@ -1,7 +1,8 @@
 // The reasons of consumers' rejections reach the log, the journal, the inspector, the report and the diagnosis.
 
 import { type Test, t } from '#tap'
-import type { BrokerOptions, RunningBroker } from '../../../../src/index.ts'
+import { type BrokerOptions, type RunningBroker, startCluster } from '../../../../src/index.ts'
+import { ApiKey } from '../../../../src/protocol/api-keys.ts'
 import { ZERO_UUID } from '../../../../src/protocol/codec/field.ts'
 import { ErrorCode } from '../../../../src/protocol/errors.ts'
 import { describeExchange } from '../../../../src/tools/capture/explain/story/story.ts'
@@ -12,6 +13,7 @@ import { commandLine } from '../../../support/command-line.ts'
 import { diagnoseLater } from '../../../support/problems.ts'
 import { ShareMember } from '../../../support/share-member.ts'
 import { until } from '../../../support/until.ts'
+import { WireClient } from '../../../support/wire-client.ts'
 
 const ACCEPT = 1
 const RENEW = 4
@@ -411,6 +413,23 @@ t.test(
     t.match(problem.remedy, /group config `consumer.session.timeout.ms`/)
   },
 )
+
+t.test("a command's search for the leader is no failure, but its other errors are", async (t) => {
+  await using cluster = await startCluster({ controlPort: 0 })
+  await cluster.createTopic('orders', { replicas: 1 })
+  const leader = await cluster.waitForLeader('orders')
+  const other = WireClient.to(cluster.brokers.find((each) => each !== leader)!.address)
+  t.teardown(() => other.close())
+  for (const name of ['orders', 'missing']) {
+    const topics = [{ name, partitions: [{ partitionIndex: 0, timestamp: -1n }] }]
+    await other.send(ApiKey.ListOffsets, 7, { replicaId: -1, topics }, { clientId: 'samsa' })
+  }
+  const { recentFailures } = await commandLine(t).run(['doctor', '--control', cluster.controlUrl!])
+  assertMatch(t, recentFailures, [{ error: 'UNKNOWN_TOPIC_OR_PARTITION' }])
+  const report = await cluster.report()
+  t.match(report, /UNKNOWN_TOPIC_OR_PARTITION/)
+  t.notMatch(report, /NOT_LEADER_OR_FOLLOWER/)
+})
 
 t.test('each topic id of a Fetch has its own reason', async (t) => {
   const { broker, client } = await setUp(t)

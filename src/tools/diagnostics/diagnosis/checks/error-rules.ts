@@ -2,6 +2,7 @@
 
 import { ErrorCode, type ErrorName, isRetriableCode } from '../../../../protocol/errors.ts'
 import type { FailureEvent } from '../../history/failures.ts'
+import { COMMAND_CLIENT_ID } from '../evidence/history-view.ts'
 import type { RuleName } from '../rules/rules.ts'
 
 const ERROR_RULES: Readonly<Partial<Record<ErrorName, RuleName>>> = {
@@ -68,3 +69,11 @@ export function ruleOf({ api, error, refusal }: FailureEvent): RuleName | undefi
 /** Whether clients recover from an error in normal operation, such as after a leader change. */
 export const isTransient = (error: ErrorName): boolean =>
   RECOVERABLE.has(error) || isRetriableCode(ErrorCode[error])
+
+/** Whether an error is a normal response to one of samsa's commands, which request the offsets from every broker. */
+export const isExpectedByCommand = (
+  clientId: string | null,
+  api: string | null,
+  error: string | null,
+): boolean =>
+  clientId === COMMAND_CLIENT_ID && api === 'ListOffsets' && error === 'NOT_LEADER_OR_FOLLOWER'

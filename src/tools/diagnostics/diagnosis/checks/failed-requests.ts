@@ -30,7 +30,7 @@ import {
 } from '../rules/finding.ts'
 import type { RemedyFacts } from '../rules/remedies/remedy.ts'
 import type { RuleName } from '../rules/rules.ts'
-import { isAdminApi, isTransient, ruleOf } from './error-rules.ts'
+import { isAdminApi, isExpectedByCommand, isTransient, ruleOf } from './error-rules.ts'
 import {
   groupExists,
   hasOtherGroupType,
@@ -83,8 +83,7 @@ export interface ListedFailure {
 export function listFailures(evidence: Evidence): readonly ListedFailure[] {
   return evidence.history.failures.flatMap((failure) => {
     const { connection, api = null, error = null, count, lastMs, sinceMs } = failure
-    // The commands request the offsets from every broker.
-    if (connection.clientId === COMMAND_CLIENT_ID && api === 'ListOffsets') return []
+    if (isExpectedByCommand(connection.clientId, api, error)) return []
     const isResolved = resolve(failure, evidence)
     // Most clients get such errors at their start, while topics and coordinators are created.
     if (isResolved && error !== null && isTransient(error) && lastMs - sinceMs < PERSISTENT_MS)

@@ -14,6 +14,7 @@ import { transientCause } from '../../journal.ts'
 import type { JournalEntry } from '../../journal-entry.ts'
 import type { LocalBrokers } from '../../local-broker.ts'
 import { mergeActivity } from '../activity/model.ts'
+import { isExpectedByCommand } from '../checks/error-rules.ts'
 import { splitKeys } from '../checks/partitioners.ts'
 import { describeWarning } from '../checks/warnings/client-warning.ts'
 import { clientWarnings } from '../checks/warnings/client-warnings.ts'
@@ -21,7 +22,6 @@ import { gatherEvidence } from '../evidence/evidence.ts'
 import { earlyRebalances, REBALANCE_DELAY } from '../evidence/first-rebalance.ts'
 import type { GroupDetail } from '../evidence/group-detail.ts'
 import { hasUnknownLag, knownLag, partitionLag } from '../evidence/group-lag.ts'
-import { COMMAND_CLIENT_ID } from '../evidence/history-view.ts'
 import { entriesOf, isInjected } from '../evidence/injected.ts'
 import { localEvidence } from '../evidence/local-group-state.ts'
 import { haveSameNumbers } from '../evidence/spelling.ts'
@@ -184,12 +184,10 @@ function errorResponses({ requests }: ReportSource): readonly string[] {
   for (const entry of requests.toReversed()) {
     const { api, clientId, errors, outcome, faults } = entry
     const isInjected = faults.length > 0
-    // The commands request the offsets from every broker.
-    if (clientId === COMMAND_CLIENT_ID && api === 'ListOffsets' && !isInjected) continue
     if (!isInjected && transientCause(entry) !== undefined) continue
-    const unusual = errors.filter(
-      (each) => isInjected || SESSION_ERRORS.includes(each) || !isExpectedError(api, each),
-    )
+    const unusual = errors
+      .filter((each) => isInjected || !isExpectedByCommand(clientId, api, each))
+      .filter((each) => isInjected || SESSION_ERRORS.includes(each) || !isExpectedError(api, each))
     const result = outcome === 'disconnected' ? 'connection closed' : unusual.join(', ')
     if (result === '' || (isBrokerClientId(clientId) && !isInjected)) continue
     const cause = isInjected ? 'injected' : reasonText(entry)
