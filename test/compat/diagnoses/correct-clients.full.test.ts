@@ -1,5 +1,5 @@
 // @tools jdk kafka go confluent-kafka aiokafka kafka-python confluent-javascript platformatic
-// @weight 2
+// @weight 4
 // @timeout 900
 
 // The negative control: no diagnosis may accuse a correct application.
