@@ -33,7 +33,7 @@
     <dependency>
       <groupId>samsa</groupId>
       <artifactId>samsa-junit</artifactId>
-      <version>0.10.0</version>
+      <version>0.11.0</version>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -54,7 +54,7 @@
     <dependency>
       <groupId>samsa</groupId>
       <artifactId>samsa-spring-kafka</artifactId>
-      <version>0.10.0</version>
+      <version>0.11.0</version>
       <scope>test</scope>
     </dependency>
   </dependencies>
