@@ -143,6 +143,33 @@ t.test("one invalid record does not overrule the project's schema file", async (
   t.match(await run('produce orders {"id":3}'), SILENT)
 })
 
+t.test("accidental matches do not confirm the project's schema file", async (t) => {
+  const topics = ['texts', 'digits', 'framed'].map(
+    (topic) => `${topic}: { valueSchema: { file: long.avsc } }`,
+  )
+  await using machine = new Machine(t, {
+    [`a/${FILE}`]: `seed: { topics: { ${topics.join(', ')} } }`,
+    'a/long.avsc': '"long"',
+  })
+  const withValues = (...values: (string | Buffer)[]) => ({
+    records: values.map((value) => ({ value })),
+  })
+  await using other = await startBroker({
+    seed: {
+      topics: {
+        texts: withValues('7', '8', '9', '10', '11'),
+        digits: withValues('7', '8', 'garbage'),
+        framed: withValues(Buffer.of(0, 0, 0, 0, 1, 4)),
+      },
+    },
+  })
+  const produce = (topic: string) =>
+    machine.run('a', `produce ${topic} 12 --bootstrap ${other.bootstrapServers}`)
+  t.match(await produce('texts'), { exitCode: 1, stderr: /several recent values .* do not match/ })
+  t.match(await produce('framed'), { exitCode: 1, stderr: /no recent value .* matches/ })
+  t.match(await produce('digits'), SILENT, 'one faulty record among printable ones')
+})
+
 t.test("advice names a local broker's schema file by a path that works", async (t) => {
   const exported = '{"partition":0,"key":null,"value":"{\\"id\\":\\"b\\"}","partitionCount":1}\n'
   await using machine = new Machine(t, {

@@ -3,7 +3,7 @@
 import type { Formats } from '../../schema-registry/formats.ts'
 import type { RecordData } from '../display/record-filter.ts'
 import type { RecordSource, SourceRecord } from '../read/record-source.ts'
-import { findPlainData, fittingRecords } from './plain-data.ts'
+import { findPlainData, fittingRecords, isPrintable } from './plain-data.ts'
 import type { Part } from './schema-id-evidence.ts'
 import { fileSerializer } from './schema-serializer.ts'
 import { textConverter } from './schema-text.ts'
@@ -90,7 +90,7 @@ async function sampledEncoding(
   return { kind: 'ambiguous', problem, isProvenDump }
 }
 
-/** Tests whether all rows are valid as text, and would then get other bytes. */
+/** Tests whether all rows are printable and valid as text, and would then get other bytes. */
 async function hasTextReading(
   sample: readonly SourceRecord[],
   part: Part,
@@ -98,7 +98,8 @@ async function hasTextReading(
   formats: OpenFormats,
 ): Promise<boolean> {
   if (!isFileSchema(schema) || schema.type === 'JSON') return false
-  if (sample.some((row) => isStoredBytes(row, part))) return false
+  if (sample.some((row) => isStoredBytes(row, part) || !isPrintable(row.record[part]!)))
+    return false
   const serializer = await fileSerializer(await formats(), schema)
   const toJson = await textConverter(serializer, { part, mayBeJson: part === 'value' })
   try {

@@ -15,11 +15,20 @@ import {
 
 const EMPTY: RecordData = { key: Buffer.alloc(0), value: Buffer.alloc(0), headers: [] }
 
-const isPrintable = (bytes: Buffer): boolean => isUtf8(bytes) && bytes.every((byte) => byte >= 0x20)
+/** The number of printable matches after which the rest of the input is not read, if they are half of all so far. */
+const ENOUGH_MATCHES = 1000
+
+export const isPrintable = (bytes: Buffer): boolean =>
+  isUtf8(bytes) && bytes.every((byte) => byte >= 0x20)
+
+/** Tests whether data that fits a schema proves its use. Printable text can be valid Avro or Protobuf by accident. */
+export function provesSchema(bytes: Buffer, schema: TopicSchema): boolean {
+  return !isFileSchema(schema) || schema.type === 'JSON' || !isPrintable(bytes)
+}
 
 /**
- * Stops at the first key or value that fits, so a backup with some invalid records passes. Printable text can be valid
- * Avro or Protobuf by accident, so half of a chunk must then fit.
+ * Stops at the first key or value that proves the schema, so a backup with some invalid records passes. Without one,
+ * half of the input must fit.
  *
  * @param formats called only if the schema is a file
  * @returns the problem, if the topic has a schema that its keys or its values do not fit
@@ -31,7 +40,8 @@ export async function findPlainData(
   formats: () => Promise<Pick<Formats, 'decode'>>,
 ): Promise<string | undefined> {
   let schema: TopicSchema | undefined
-  let hasMatch = false
+  let total = 0
+  let matches = 0
   for await (const chunk of chunks) {
     const records = chunk.filter((record) => record[part] !== null)
     if (records.length === 0) continue
@@ -40,13 +50,15 @@ export async function findPlainData(
     schema ??= await resolver.resolve(part)
     if (schema === undefined) return undefined
     const fitting = await fittingRecords(records, part, schema, formats)
-    const mayBeAccident = isFileSchema(schema) && schema.type !== 'JSON'
-    if (fitting.some((record) => !mayBeAccident || !isPrintable(record[part]!))) return undefined
-    if (2 * fitting.length >= records.length) return undefined
-    hasMatch ||= fitting.length > 0
+    for (const record of fitting) {
+      if (provesSchema(record[part]!, schema)) return undefined
+    }
+    total += records.length
+    matches += fitting.length
+    if (matches >= ENOUGH_MATCHES && 2 * matches >= total) return undefined
   }
-  if (schema === undefined) return undefined
-  const verdict = hasMatch ? `Most ${part}s do not match` : `No ${part} matches`
+  if (schema === undefined || 2 * matches >= total) return undefined
+  const verdict = matches > 0 ? `Most ${part}s do not match` : `No ${part} matches`
   return isFileSchema(schema)
     ? `${verdict} ${schema.file}, which topic ${resolver.topic} uses without a schema id`
     : `No ${part} has a schema id, but topic ${resolver.topic} uses the schema of ${schema.subject}`

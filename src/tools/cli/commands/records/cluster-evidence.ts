@@ -2,16 +2,19 @@
 
 import type { LogRecord } from '../../../../protocol/records/index.ts'
 import { findRecentRecords } from '../../../cluster-client/consumer/recent-record.ts'
-import { fittingRecords } from '../../../record-io/schemas/plain-data.ts'
+import { fittingRecords, provesSchema } from '../../../record-io/schemas/plain-data.ts'
 import type { Part } from '../../../record-io/schemas/schema-id-evidence.ts'
 import type { FileSchema } from '../../../record-io/schemas/topic-binding.ts'
 import { hasSubject } from '../../../record-io/schemas/topic-schemas.ts'
+import { encodedData, hasSizeOfLong } from '../../../schema-registry/decoding/framing.ts'
 import { RegistryError } from '../../../schema-registry/registry-error.ts'
 import type { CommandContext } from '../../context/command.ts'
 import type { SchemaStore } from '../../context/schema-store.ts'
 
 /** One invalid record can come from a faulty producer. */
 const MIN_MISMATCHES = 2
+/** Binary data can start with a zero by chance, but rarely with two. */
+const MAX_LIKELY_ID = 2 ** 24
 
 export interface Contradiction {
   readonly problem: string
@@ -27,6 +30,14 @@ export async function recentRecords(
   // A test's broker hides nothing, and would count this as a read of its output.
   if (call.commandConfig() === undefined && (await call.findTestApi())) return []
   return findRecentRecords((await call.kafka()).brokers, topic, wanted)
+}
+
+/** Returns the schema id or GUID of a key or value, unless other binary data is as likely. */
+export function likelySchemaId(record: LogRecord, part: Part): number | string | undefined {
+  const encoded = encodedData(record, part)
+  if (encoded === undefined || hasSizeOfLong(encoded)) return undefined
+  if (!encoded.isInHeader && Number(encoded.schema) >= MAX_LIKELY_ID) return undefined
+  return encoded.schema
 }
 
 /** Returns the evidence that a topic does not use the project's schema file. Unreadable data is no evidence. */
@@ -47,8 +58,14 @@ export async function findContradiction(
   }
   const recent = await recentRecords(call, topic, MIN_MISMATCHES)
   const records = recent.filter((record) => record[part] !== null)
-  if (records.length < MIN_MISMATCHES) return undefined
+  if (records.length === 0) return undefined
   const fitting = await fittingRecords(records, part, schema, async () => store.formats)
-  if (fitting.length > 0) return undefined
-  return { problem: `${claim}, but no recent ${part} on this cluster matches that file` }
+  if (fitting.some((record) => provesSchema(record[part]!, schema))) return undefined
+  const hasSchemaId = records.some((record) => likelySchemaId(record, part) !== undefined)
+  if (records.length - fitting.length < MIN_MISMATCHES && !hasSchemaId) return undefined
+  const verdict =
+    fitting.length === 0
+      ? `no recent ${part} on this cluster matches`
+      : `several recent ${part}s on this cluster do not match`
+  return { problem: `${claim}, but ${verdict} that file` }
 }

@@ -143,7 +143,10 @@ export class SchemaSources {
       const store = await this.store()
       return (await store.mayHaveSchemas()) ? store.schemas : undefined
     }
-    return acceptDeclaredNames(mismatches, conditions, topic, this.bindings.get(topic), schemas)
+    const bound = this.bindings.get(topic)
+    const files = this.filesOf(topic)
+    const binding = { key: files.key ?? bound?.key, value: files.value ?? bound?.value }
+    return acceptDeclaredNames(mismatches, conditions, topic, binding, schemas)
   }
 
   #resolverOf(topic: string): SchemaResolver {

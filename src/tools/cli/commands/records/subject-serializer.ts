@@ -19,19 +19,16 @@ import {
 } from '../../../record-io/schemas/topic-binding.ts'
 import { hasSubject } from '../../../record-io/schemas/topic-schemas.ts'
 import { TopicSerializers } from '../../../record-io/schemas/topic-serializers.ts'
-import { encodedData, hasSizeOfLong } from '../../../schema-registry/decoding/framing.ts'
 import { RegistryError } from '../../../schema-registry/registry-error.ts'
 import type { CommandContext } from '../../context/command.ts'
 import type { SchemaStore } from '../../context/schema-store.ts'
 import { ProjectBindingsError } from '../../discovery/project-bindings.ts'
 import { UsageError } from '../../parsing/usage.ts'
-import { findContradiction, recentRecords } from './cluster-evidence.ts'
+import { findContradiction, likelySchemaId, recentRecords } from './cluster-evidence.ts'
 import type { SubjectCall } from './options.ts'
 import { protoPathError, schemaFileOption } from './schema-file-option.ts'
 
 export const PLAIN_ADVICE = 'To write plain text on purpose, add --skip-schemas'
-/** Binary data can start with a zero by chance, but rarely with two. */
-const MAX_LIKELY_ID = 2 ** 24
 
 const optionsOf = (part: Part) =>
   [`${part}-subject`, `${part}-version`, `${part}-message`, `${part}-schema`] as const
@@ -140,12 +137,11 @@ export const subjectTest =
 /** Without a registry, only the topic's data shows that it has a schema. @throws Error */
 async function refuseSerializedTopic(call: CommandContext, topic: string): Promise<void> {
   const record = (await recentRecords(call, topic, 1)).at(-1)
-  const encoded = record && encodedData(record, 'value')
-  if (encoded === undefined || hasSizeOfLong(encoded)) return
-  if (!encoded.isInHeader && Number(encoded.schema) >= MAX_LIKELY_ID) return
+  const id = record && likelySchemaId(record, 'value')
+  if (id === undefined) return
   throw withAdvice(
     new Error(
-      `the values of topic ${topic} have the schema id ${encoded.schema}, but this user can read no schema registry`,
+      `the values of topic ${topic} have the schema id ${id}, but this user can read no schema registry`,
     ),
     'To serialize the values, add --schema-registry URL, or grant Read on the topic _schemas',
     PLAIN_ADVICE,

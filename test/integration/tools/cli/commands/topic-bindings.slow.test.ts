@@ -423,7 +423,7 @@ t.test('every dump of stored records keeps its bytes', async (t) => {
     const expected = await hexRecords(broker, topic)
     for (const [name, lines] of Object.entries(dumps)) {
       const path = file(`${topic}.jsonl`, `${lines.join('\n')}\n`)
-      if (topic !== 'events' && name !== 'records' && name !== 'consume') {
+      if (topic === 'long' && name !== 'records' && name !== 'consume') {
         const problem = /both as stored bytes and as text/
         await t.rejects(command(broker, 'import', topic, path), problem)
         await t.rejects(command(broker, 'seed', path), problem)
@@ -511,6 +511,23 @@ t.test('text that is valid Avro or Protobuf by accident is not stored unserializ
   t.strictSame(await hexRecords(broker, 'long'), ['0e,61', '54,61', 'd20f,61', '0e,61'])
 })
 
+t.test('half of the whole input must match, and not half of one chunk', async (t) => {
+  const inPartition = (partition: number, keys: readonly string[]) =>
+    keys.map((key) => ({ partition, key, value: 'a' }))
+  const misfits = inPartition(1, Array(1000).fill('1001'))
+  const topics = {
+    long: { keySchema: { file: LONG_AVSC }, partitions: 3 },
+    first: { partitions: 3, records: [...inPartition(0, ['7']), ...misfits] },
+    last: { partitions: 3, records: [...misfits, ...inPartition(1, ['7'])] },
+    half: { partitions: 3, records: [...misfits, ...inPartition(2, Array(1000).fill('7'))] },
+  }
+  await using broker = await startBroker({ ...START, seed: { topics } })
+  for (const topic of ['first', 'last'])
+    await t.rejects(command(broker, 'resend', topic, '--to', 'long'), /Most keys do not match/)
+  await command(broker, 'resend', 'half', '--to', 'long')
+  t.equal(await broker.topic('long').count(), 2000)
+})
+
 t.test('the output of samsa records warns only about schema ids that it has', async (t) => {
   const schemas = { 'pay-value': { versions: [{ schema: '"int"' }] } }
   const seed = { schemas, topics: { pay: { records: [{ value: 1 }] } } }
@@ -596,6 +613,12 @@ t.test('a declared field is correct before a record sets it', async (t) => {
     runCommand('export', ['orders', '--filter', filter], environment, undefined, io)
   for (const filter of ['note=x', 'note']) t.strictSame(await exported(filter), [], filter)
   t.strictSame(notices, Array(2).fill('no record tested has the field note'))
+  const later = file(
+    'later.proto',
+    'syntax = "proto3"; message O { int32 id = 1; optional bool gift = 3; }',
+  )
+  const withOption = ['orders', '--value-schema', later, '--filter', 'gift']
+  t.strictSame(await runCommand('export', withOption, environment, undefined, io), [])
   for (const filter of ['noet=x', 'id.note!=x'])
     await t.rejects(exported(filter), /no record has the field/)
   const conditions = [{ place: 'json', name: 'note', operator: 'exists' }]
