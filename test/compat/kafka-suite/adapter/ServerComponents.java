@@ -3,12 +3,14 @@ package adapter;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import java.io.File;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclBinding;
@@ -207,10 +209,17 @@ final class ServerComponents {
         return Collections.nCopies(bindings.size(), completedFuture(AclCreateResult.SUCCESS));
     }
 
+    /** Returns the deleted ACLs, because the tests wait until each broker has dropped those. */
     private List<?> deleteAcls(List<AclBindingFilter> filters) throws Exception {
+        var results = new ArrayList<CompletableFuture<AclDeleteResult>>();
         try (var admin = node.createAdmin()) {
-            admin.deleteAcls(filters).all().get();
+            for (var filter : filters) {
+                var deleted = admin.deleteAcls(List.of(filter)).all().get().stream()
+                        .map(AclDeleteResult.AclBindingDeleteResult::new)
+                        .toList();
+                results.add(completedFuture(new AclDeleteResult(deleted)));
+            }
         }
-        return Collections.nCopies(filters.size(), completedFuture(new AclDeleteResult(List.of())));
+        return results;
     }
 }
