@@ -1,8 +1,9 @@
 // @tools jdk kafka go confluent-kafka aiokafka kafka-python confluent-javascript platformatic
-// @weight 4
+// @weight 6
 // @timeout 900
 
 // The negative control: no diagnosis may accuse a correct application.
+// It needs the whole machine, because a starved broker makes the clients' heartbeats time out.
 // Each application reads commands: `start` adds an instance, and `stop` closes the oldest one.
 
 import { spawn } from 'node:child_process'
