@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { t } from '#tap'
+import { seededRandom } from '../../../../src/env/random.ts'
 import { type Lab, resolveSettings, type Settings } from '../../../../src/tools/labs/lab.ts'
 import { type LabReport, Reporter } from '../../../../src/tools/labs/report.ts'
 import { runLab } from '../../../../src/tools/labs/run-lab.ts'
@@ -102,6 +103,7 @@ t.test('every step links to an existing console page', async (t) => {
     const steps = lab.steps(
       {
         cluster: { topic: () => {}, clock: { now: () => 0 } },
+        random: seededRandom(1),
         onClose: () => {},
       } as unknown as Stage,
       resolveSettings(lab),
