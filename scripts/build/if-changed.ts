@@ -57,7 +57,10 @@ const describeBuild = (folder: string, inputDigest: string) =>
 
 function isCurrent(folder: string, inputDigest: string): boolean {
   const file = join(folder, DIGEST_FILE)
-  return existsSync(file) && readFileSync(file, 'utf8') === describeBuild(folder, inputDigest)
+  if (!existsSync(file)) return false
+  const recorded = readFileSync(file, 'utf8')
+  // A concurrent build can replace an outdated folder, so its files are not read.
+  return recorded.startsWith(inputDigest) && recorded === describeBuild(folder, inputDigest)
 }
 
 /**
