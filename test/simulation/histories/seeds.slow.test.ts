@@ -16,8 +16,8 @@ const EVENTS = [
   'refused clone',
 ]
 
-/** Clone replicas, offsets in a removed load, a restore's undo, a load's transaction, and the start offsets of followers. */
-const FORMER_FAILURES = [32, 69, 87, 159, 266, 778]
+/** Clone replicas, offsets in a removed load, a restore's undo, a load's transaction, the start offsets of followers, and equal clones. */
+const FORMER_FAILURES = [32, 69, 87, 159, 266, 778, 77670]
 
 const { source, ranges } = selectSeeds({
   name: 'histories',

@@ -89,8 +89,10 @@ export async function startInvalid(world: World, g: Generator): Promise<void> {
     world.log('add a seed whose retention.ms would delete its records')
     return start(world, { seeds: [], extraSeed: expiringSeed(g) }, 'refused')
   }
-  // A start need not read the files of a clone that it has loaded before.
-  const isLoaded = [...world.model.contents.topics.values()].some((t) => t.origin === clone.name)
+  // A start need not read the files of a clone that it has loaded before, or of one with the same records.
+  const isLoaded =
+    [...world.model.contents.topics.values()].some((t) => t.origin === clone.name) ||
+    world.model.verdictOn(clone, true) === 'either'
   await withDamagedClone(world, clone, g, () =>
     start(world, command, isLoaded ? 'either' : 'refused'),
   )
