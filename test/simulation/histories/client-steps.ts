@@ -90,6 +90,12 @@ export async function commitOffset(site: Site, g: Generator): Promise<void> {
   const groupId = g.pick(GROUPS)!
   site.log(`${groupId} commits ${offset} in ${topic}-${partition}`)
   await site.client.commit(groupId, topic, partition, offset)
-  setCommit(site.model.change(), groupId, { topic, partition, offset })
+  const { model } = site
+  const earlier = model.contents.groups
+    .get(groupId)
+    ?.find((each) => each.topic === topic && each.partition === partition)
+  if (earlier?.offset === offset) model.touch()
+  else model.change()
+  setCommit(model.contents, groupId, { topic, partition, offset })
   await site.check()
 }

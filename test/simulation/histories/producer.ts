@@ -91,8 +91,8 @@ export class Producer {
   }
 
   /** As in Kafka, a start discards a producer's state if its last timestamp is older than `producer.id.expiration.ms`. */
-  noteRestart(): void {
-    if (Date.now() - this.#lastTimestamp > PRODUCER_ID_EXPIRATION_MS) this.retry = undefined
+  noteRestart(brokerNowMs: number): void {
+    if (brokerNowMs - this.#lastTimestamp > PRODUCER_ID_EXPIRATION_MS) this.retry = undefined
   }
 
   /** Resolves when the markers are written. */

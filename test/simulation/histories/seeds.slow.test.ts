@@ -16,8 +16,11 @@ const EVENTS = [
   'refused clone',
 ]
 
-/** Clone replicas, offsets in a removed load, a restore's undo, a load's transaction, the start offsets of followers, and equal clones. */
-const FORMER_FAILURES = [32, 69, 87, 159, 266, 778, 77670]
+/**
+ * Clone replicas, offsets in a removed load, a restore's undo, a load's transaction, the start offsets of followers,
+ * a repeated commit, equal clones, and a producer that expires by the broker's clock.
+ */
+const FORMER_FAILURES = [32, 69, 87, 159, 266, 778, 77623, 77670, 77861]
 
 const { source, ranges } = selectSeeds({
   name: 'histories',

@@ -101,7 +101,8 @@ export class World {
 
   async reconnect(): Promise<void> {
     this.site.client.connect(this.broker.bootstrapServers)
-    for (const producer of this.site.producers.values()) producer.noteRestart()
+    for (const producer of this.site.producers.values())
+      producer.noteRestart(this.broker.clock.now())
     if (this.place.brokers > 1) await (this.broker as RunningCluster).waitForInSync()
   }
 
