@@ -165,7 +165,7 @@ t.test("accidental matches do not confirm the project's schema file", async (t) 
   })
   const produce = (topic: string) =>
     machine.run('a', `produce ${topic} 12 --bootstrap ${other.bootstrapServers}`)
-  t.match(await produce('texts'), { exitCode: 1, stderr: /several recent values .* do not match/ })
+  t.match(await produce('texts'), { exitCode: 1, stderr: /not all recent values .* match/ })
   t.match(await produce('framed'), { exitCode: 1, stderr: /no recent value .* matches/ })
   t.match(await produce('digits'), SILENT, 'one faulty record among printable ones')
 })

@@ -15,9 +15,6 @@ import {
 
 const EMPTY: RecordData = { key: Buffer.alloc(0), value: Buffer.alloc(0), headers: [] }
 
-/** The number of printable matches after which the rest of the input is not read, if they are half of all so far. */
-const ENOUGH_MATCHES = 1000
-
 export const isPrintable = (bytes: Buffer): boolean =>
   isUtf8(bytes) && bytes.every((byte) => byte >= 0x20)
 
@@ -55,7 +52,6 @@ export async function findPlainData(
     }
     total += records.length
     matches += fitting.length
-    if (matches >= ENOUGH_MATCHES && 2 * matches >= total) return undefined
   }
   if (schema === undefined || 2 * matches >= total) return undefined
   const verdict = matches > 0 ? `Most ${part}s do not match` : `No ${part} matches`

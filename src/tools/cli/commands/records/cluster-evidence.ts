@@ -66,6 +66,6 @@ export async function findContradiction(
   const verdict =
     fitting.length === 0
       ? `no recent ${part} on this cluster matches`
-      : `several recent ${part}s on this cluster do not match`
+      : `not all recent ${part}s on this cluster match`
   return { problem: `${claim}, but ${verdict} that file` }
 }

@@ -517,7 +517,10 @@ t.test('half of the whole input must match, and not half of one chunk', async (t
   const misfits = inPartition(1, Array(1000).fill('1001'))
   const topics = {
     long: { keySchema: { file: LONG_AVSC }, partitions: 3 },
-    first: { partitions: 3, records: [...inPartition(0, ['7']), ...misfits] },
+    first: {
+      partitions: 3,
+      records: [...inPartition(0, Array(1000).fill('7')), ...misfits, ...misfits],
+    },
     last: { partitions: 3, records: [...misfits, ...inPartition(1, ['7'])] },
     half: { partitions: 3, records: [...misfits, ...inPartition(2, Array(1000).fill('7'))] },
   }
