@@ -5,7 +5,7 @@
 
 import { join, resolve } from 'node:path'
 import { deserialize, serialize } from 'node:v8'
-import { type Test, t } from '#tap'
+import { expectWarning, type Test, t } from '#tap'
 import { type RunningBrokers, type Seed, startBroker, startCluster } from '../../../src/index.ts'
 import { FixtureClient } from '../../support/broker-fixture.ts'
 import { clientOf, producerOf } from '../../support/clients/kafkajs.ts'
@@ -141,6 +141,8 @@ for (const [name, start] of Object.entries(STARTS)) {
 }
 
 t.test('a directory keeps its clone after an old undo, and with overridden configs', async (t) => {
+  expectWarning(t, /The seed changed (min|max)\.compaction\.lag\.ms of the existing topic/)
+  expectWarning(t, /^The clone replaces this seed's topic shop\.orders/)
   const clone = resolve('test/golden/clone-v1')
   const configs = { 'min.compaction.lag.ms': 5, 'max.compaction.lag.ms': 100_000 }
   const seed = [clone, { topics: { 'shop.orders': { configs } } }]
