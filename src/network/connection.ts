@@ -2,6 +2,8 @@ import type { DiskError } from '../env/disk/disk.ts'
 import type { NetworkError, NetworkSocket, SocketListener } from '../env/net/network.ts'
 import type { Timer } from '../env/time/clock.ts'
 import type { Scheduler } from '../env/time/scheduler.ts'
+import { ApiKey } from '../protocol/api-keys.ts'
+import { readInt16 } from '../protocol/big-endian.ts'
 import type { BufferPool } from '../util/buffer-pool.ts'
 import { isPromise } from '../util/is-promise.ts'
 import { Queue } from '../util/queue.ts'
@@ -88,6 +90,8 @@ export class Connection implements SocketListener, LargeRequestReader {
   readonly #queued = new Queue<Buffer>()
   #queuedBytes = 0
   readonly #inFlight = new Queue<InFlight>()
+  /** The oldest ConsumerGroupHeartbeat that is queued or in flight. */
+  #heartbeat: { readonly frame: Buffer; readonly receivedMs: number } | undefined
   /** The incoming frame is counted by {@link LargeRequests}. */
   #isLarge = false
   /** The incoming frame is waiting for memory. */
@@ -179,7 +183,7 @@ export class Connection implements SocketListener, LargeRequestReader {
 
   onEnd(): void {
     this.#reportIncomplete()
-    if (!this.#isEnding) this.peer.clientClosedMs = this.owner.monotonicMs()
+    if (!this.#isEnding) this.#recordClientClose()
     this.#isEnding = true
     this.#leaveLarge()
     this.#notifyEnded()
@@ -188,7 +192,7 @@ export class Connection implements SocketListener, LargeRequestReader {
 
   onClose(): void {
     this.#reportIncomplete()
-    if (!this.#isEnding) this.peer.clientClosedMs = this.owner.monotonicMs()
+    if (!this.#isEnding) this.#recordClientClose()
     if (!this.#isClosed) {
       this.#isClosed = true
       this.#isEnding = true
@@ -278,6 +282,12 @@ export class Connection implements SocketListener, LargeRequestReader {
     this.close()
   }
 
+  #recordClientClose(): void {
+    const nowMs = this.owner.monotonicMs()
+    this.peer.clientClosedMs = nowMs
+    if (this.#heartbeat) this.peer.abandonedHeartbeatMs = nowMs - this.#heartbeat.receivedMs
+  }
+
   #reportSize(bytes: Buffer): void {
     this.#reportMalformed({ bytes, hasSize: true, event: MALFORMED, level: 'debug' })
   }
@@ -309,6 +319,9 @@ export class Connection implements SocketListener, LargeRequestReader {
     this.owner.frameListener?.requested(this.peer, frame)
     this.#queued.push(frame)
     this.#queuedBytes += frame.length
+    if (frame.length >= 2 && readInt16(frame, 0) === ApiKey.ConsumerGroupHeartbeat) {
+      this.#heartbeat ??= { frame, receivedMs: this.lastActiveMs }
+    }
     if (frame.length <= this.owner.limits.maxQueuedBytes) return
     const { largeRequests } = this.owner
     if (this.#isLarge) largeRequests.complete(this)
@@ -382,6 +395,7 @@ export class Connection implements SocketListener, LargeRequestReader {
 
   #settle(request: InFlight, frame: Buffer, reply: Reply): void {
     request.reply = reply
+    if (this.#heartbeat?.frame === frame) this.#heartbeat = undefined
     if (reply.malformed !== undefined) {
       // The reason for closing is logged in any case.
       const level = reply.reason === undefined ? 'warn' : 'debug'

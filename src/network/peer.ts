@@ -31,10 +31,14 @@ export function newPeer(
     acceptsRegions: false,
     hasEnded: false,
     clientClosedMs: undefined,
+    abandonedHeartbeatMs: undefined,
     endListeners: new Set(),
     closeListeners: new Set(),
   }
 }
+
+export const isLibrdkafka = (peer: Pick<Peer, 'clientSoftwareName'>): boolean =>
+  /rdkafka|^confluent-kafka/.test(peer.clientSoftwareName)
 
 /** Marks a peer as ended and closed, and calls each of its listeners once. */
 export function endPeer(peer: Peer): void {

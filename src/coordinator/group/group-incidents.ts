@@ -10,7 +10,9 @@ const MAX_EXPIRED_MEMBERS = 100
 /** Time in ms for which an expired member is retained if the broker has closed its connection. */
 const DISCONNECTED_RETENTION_MS = 60 * 60_000
 
-export type MemberPeer = Readonly<Pick<Peer, 'hasEnded' | 'clientClosedMs'>>
+export type MemberPeer = Readonly<
+  Pick<Peer, 'hasEnded' | 'clientClosedMs' | 'abandonedHeartbeatMs' | 'clientSoftwareName'>
+>
 
 /** An event whose cause the client's error code does not show. */
 export interface GroupIncident {

@@ -1,5 +1,6 @@
 import type { Logger } from '../../env/logger.ts'
 import type { Clocks } from '../../env/time/clock.ts'
+import { isLibrdkafka } from '../../network/peer.ts'
 import { ErrorCode } from '../../protocol/errors.ts'
 import { evictOldest } from '../../util/evict-oldest.ts'
 import {
@@ -33,6 +34,8 @@ const SUSPENSION_MS = 60_000
 const MAX_REMOVED = 1000
 /** The heartbeat interval as a fraction of the time since the last join. */
 const HEARTBEAT_GROWTH = 0.1
+/** The shortest wait in ms for a heartbeat's response that counts as a timeout of the client. */
+const HEARTBEAT_TIMEOUT_MS = 50
 const REBALANCING = ['PreparingRebalance', 'CompletingRebalance', 'Assigning', 'Reconciling']
 
 export type { MemberPeer }
@@ -137,15 +140,15 @@ export class MemberConnections {
 
   /**
    * Returns the time in ms since a member's client closed its last connection. Returns undefined if
-   * it is connected, if the broker closed the connection, or if it has sent no request to this node.
+   * it is connected, if the broker or a timeout closed the connection, or if it has sent no request to this node.
    */
   disconnectedForMs(groupId: string, memberId: string): number | undefined {
     const member = this.#find(groupId)?.state.members.get(memberId)
     if (member === undefined) return undefined
     let closedMs = Number.NEGATIVE_INFINITY
-    for (const { clientClosedMs } of member.peers) {
-      if (clientClosedMs === undefined) return undefined
-      closedMs = Math.max(closedMs, clientClosedMs)
+    for (const peer of member.peers) {
+      if (peer.clientClosedMs === undefined || hasTimedOut(peer)) return undefined
+      closedMs = Math.max(closedMs, peer.clientClosedMs)
     }
     return this.#nowMs - closedMs
   }
@@ -315,6 +318,14 @@ export class MemberConnections {
     const state = this.#groups.getOrInsertComputed(group, () => new GroupConnections())
     return { group, state }
   }
+}
+
+/**
+ * Tests whether a client may have closed its connection because a heartbeat was late. librdkafka uses
+ * the heartbeat interval as the timeout of that request, and can take 10 s to reconnect.
+ */
+function hasTimedOut(peer: MemberPeer): boolean {
+  return (peer.abandonedHeartbeatMs ?? 0) >= HEARTBEAT_TIMEOUT_MS && isLibrdkafka(peer)
 }
 
 function describeWait({ groupId }: AnyGroup, memberId: string, session: TimerProgress): string {

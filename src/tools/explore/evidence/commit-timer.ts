@@ -1,12 +1,10 @@
 import type { Peer } from '../../../network/handler.ts'
 import type { Exchange } from '../../../network/interceptor.ts'
+import { isLibrdkafka } from '../../../network/peer.ts'
 import { ApiKey } from '../../../protocol/api-keys.ts'
 import type { FindCoordinatorRequest } from '../../../protocol/schema/find-coordinator.ts'
 
 const GROUP_KEY = 0
-
-export const isLibrdkafka = (peer: Peer): boolean =>
-  /rdkafka|^confluent-kafka/.test(peer.clientSoftwareName)
 
 /** Estimates when the consumer started the timer of its automatic commits. */
 export class CommitTimer {

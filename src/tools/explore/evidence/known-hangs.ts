@@ -1,9 +1,9 @@
 import type { HandlerResponse, Peer } from '../../../network/handler.ts'
 import type { Exchange } from '../../../network/interceptor.ts'
+import { isLibrdkafka } from '../../../network/peer.ts'
 import { ApiKey } from '../../../protocol/api-keys.ts'
 import { isAtRequest } from '../planning/plan.ts'
 import type { TrialClock } from '../trial/trial-clock.ts'
-import { isLibrdkafka } from './commit-timer.ts'
 import { errorsOf, problemOf } from './traffic.ts'
 
 const ENDS_WAIT: ReadonlySet<number> = new Set([

@@ -11,7 +11,8 @@ const FAST = { disconnectedMemberTimeoutMs: TIMEOUT_MS, groupInitialRebalanceDel
 
 /** Uses a new connection for the following requests. @returns a function that closes it */
 function connect(groups: TestGroups): (by?: 'client' | 'broker') => void {
-  const peer = { hasEnded: false, clientClosedMs: undefined as number | undefined }
+  const clientClosedMs = undefined as number | undefined
+  const peer = { hasEnded: false, clientClosedMs, clientSoftwareName: 'librdkafka' }
   groups.peer = peer
   return (by = 'client') => {
     peer.hasEnded = true
@@ -56,6 +57,23 @@ t.test('a join removes and fences a disconnected member, whose offsets remain', 
   t.same(await groups.committed(), { topic: 7n })
   t.same(groups.warnings, [])
 })
+
+for (const [abandonedHeartbeatMs, isKept] of [
+  [49, false],
+  [50, true],
+] as const) {
+  t.test(
+    `librdkafka disconnects ${abandonedHeartbeatMs} ms after an unanswered heartbeat`,
+    async (t) => {
+      const { groups, first, close } = await groupOfOne()
+      Object.assign(groups.peer!, { abandonedHeartbeatMs })
+      close()
+      await joinAndPass(groups, 2000)
+      t.equal((await memberIds(groups)).includes(first.memberId), isKept)
+      t.same(groups.warnings, [])
+    },
+  )
+}
 
 t.test('a member that disconnects during a join gets time to reconnect', async (t) => {
   const { groups, first, close } = await groupOfOne()

@@ -88,6 +88,46 @@ for (const kind of ['Consumer', 'Share', 'Streams'] as const) {
   })
 }
 
+// librdkafka closes its connection when a heartbeat takes longer than the heartbeat interval.
+t.test('a member whose heartbeat timed out keeps its session', async (t) => {
+  await using broker = await startBroker({ ...OPTIONS, config: NO_RECONNECTION_TIME })
+  const address = broker.bootstrapServers
+  const names = ['late', 'queued', 'answered', 'committing', 'java']
+  const clients: Record<string, WireClient> = {}
+  for (const name of names) {
+    const { client } = await join(address, 'Consumer', name)
+    const clientSoftwareName = name === 'java' ? 'apache-kafka-java' : 'confluent-kafka-python'
+    await call(client, ApiKey.ApiVersions, 3, { clientSoftwareName, clientSoftwareVersion: '1' })
+    clients[name] = client
+  }
+  const drops = [
+    broker.faults.drop('ConsumerGroupHeartbeat').times(2),
+    broker.faults.drop('OffsetCommit').times(2),
+  ]
+  const abandon = (name: string, apiKey: number, version: number, request: object) =>
+    void clients[name]!.send(apiKey, version, request)
+  const commit = (name: string) =>
+    abandon(name, ApiKey.OffsetCommit, 9, { groupId: 'other', topics: [] })
+  const heartbeat = (memberId: string) =>
+    abandon(memberId, ApiKey.ConsumerGroupHeartbeat, 1, {
+      groupId: 'group',
+      memberId,
+      memberEpoch: 0,
+      ...JOINS.Consumer,
+    })
+  for (const name of ['late', 'java']) heartbeat(name)
+  for (const name of ['queued', 'committing']) commit(name)
+  await until(() => drops.every(({ hits }) => hits === 2), 'the dropped requests')
+  heartbeat('queued')
+  await sleep(SILENCE_MS)
+  for (const name of names) clients[name]!.close()
+
+  const { members } = await join(address, 'Consumer', 'new')
+  await until(async () => (await members()).length <= 3, 'the removals', PATIENCE_MS)
+  await sleep(SILENCE_MS)
+  t.same(await members(), ['late', 'new', 'queued'])
+})
+
 for (const kind of ['Consumer', 'Streams'] as const) {
   t.test(`${kind} group: a static member is replaced once it has disconnected`, async (t) => {
     await using broker = await startBroker(OPTIONS)
