@@ -94,10 +94,17 @@ t.test('a member whose heartbeat timed out keeps its session', async (t) => {
   const address = broker.bootstrapServers
   const names = ['late', 'queued', 'answered', 'committing', 'java']
   const clients: Record<string, WireClient> = {}
+  const rejoin = (memberId: string) => ({
+    groupId: 'group',
+    memberId,
+    memberEpoch: 0,
+    ...JOINS.Consumer,
+  })
   for (const name of names) {
     const { client } = await join(address, 'Consumer', name)
     const clientSoftwareName = name === 'java' ? 'apache-kafka-java' : 'confluent-kafka-python'
     await call(client, ApiKey.ApiVersions, 3, { clientSoftwareName, clientSoftwareVersion: '1' })
+    await call(client, ApiKey.ConsumerGroupHeartbeat, 1, rejoin(name))
     clients[name] = client
   }
   const drops = [
@@ -108,13 +115,7 @@ t.test('a member whose heartbeat timed out keeps its session', async (t) => {
     void clients[name]!.send(apiKey, version, request)
   const commit = (name: string) =>
     abandon(name, ApiKey.OffsetCommit, 9, { groupId: 'other', topics: [] })
-  const heartbeat = (memberId: string) =>
-    abandon(memberId, ApiKey.ConsumerGroupHeartbeat, 1, {
-      groupId: 'group',
-      memberId,
-      memberEpoch: 0,
-      ...JOINS.Consumer,
-    })
+  const heartbeat = (name: string) => abandon(name, ApiKey.ConsumerGroupHeartbeat, 1, rejoin(name))
   for (const name of ['late', 'java']) heartbeat(name)
   for (const name of ['queued', 'committing']) commit(name)
   await until(() => drops.every(({ hits }) => hits === 2), 'the dropped requests')
