@@ -69,7 +69,8 @@ export async function start(given: StartArguments, onStarted: () => void): Promi
   const started = await startAndPublish(args, record, logger, onFailure)
   signals.isReady = true
   onStarted()
-  for (const line of startupLines(args, started)) print(line)
+  // One write, so that a program that has read the ready line also has the lines with URLs.
+  print(startupLines(args, started).join('\n'))
   const closeHealthSocket = await reportHealth(logger)
   const requested = record.stopRequested().then(() => 0)
   const exitCode = await Promise.race([signals.stopped, failed, orphaned, requested])
