@@ -7,6 +7,7 @@
 import type { Locator, Page } from 'playwright-core'
 import { type Test, t } from '#tap'
 import { type BrokerOptions, startBroker, startCluster } from '../../../src/index.ts'
+import { clientOf, producerOf } from '../../support/clients/kafkajs.ts'
 import { until } from '../../support/until.ts'
 import { closeBrowser, openPage, screenshot } from './browser.ts'
 import { rendered, SEED } from './scene.ts'
@@ -76,9 +77,12 @@ t.test('a flood, a deleted topic and a first subject close nothing', async (t) =
   const skipped = page.waitForResponse(
     (each) => each.request().postData()?.includes('"newest"') ?? false,
   )
-  await broker
-    .topic('orders')
-    .produce(...Array.from({ length: 9000 }, () => ({ value: 'flood', partition: 0 })))
+  // One batch, because the page stops following without a skip if it first sees a small part.
+  const producer = producerOf(clientOf(broker.bootstrapServers))
+  t.teardown(() => producer.disconnect())
+  await producer.connect()
+  const messages = Array.from({ length: 9000 }, () => ({ value: 'flood', partition: 0 }))
+  await producer.send({ topic: 'orders', messages })
   await (await skipped).finished()
   await rendered(page)
   t.equal(await page.locator('article.message').count(), 1)
