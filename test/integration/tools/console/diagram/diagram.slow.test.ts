@@ -220,13 +220,17 @@ t.test('a commit advances the position before the next Fetch', async (t) => {
   })
   const { frame, frameWith } = consoleAt(broker.controlUrl!)
   await frame()
+  const committed = Promise.withResolvers<void>()
   await consumer.subscribe({ topic: 'orders', fromBeginning: true })
   await consumer.run({
     eachMessage: async ({ topic, partition }) => {
       await consumer.commitOffsets([{ topic, partition, offset: '1' }])
+      committed.resolve()
       await resumed
     },
   })
+  // The committed offset is visible before its response is recorded.
+  await committed.promise
   const { groups } = await frameWith(({ groups }) => groups[0]?.progress[0]?.committed === 1)
   t.equal(groups[0]!.progress[0]!.position, 1)
 })
