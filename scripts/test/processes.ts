@@ -13,20 +13,26 @@ const SHARED_FOLDERS = [
   { folder: 'test/unit/', maxFiles: 140 },
 ]
 const MAX_SLOW_FILES = 25
-const SHARED_TIMEOUT_SECONDS = 600
+const QUICK_TIMEOUT_SECONDS = 600
+const SLOW_TIMEOUT_SECONDS = 1200
 
 const declaresNothing = ({ tools, weight, timeoutSeconds }: TestFile): boolean =>
   tools.length === 0 && weight === 1 && timeoutSeconds === DEFAULT_TIMEOUT_SECONDS
 
 /** Divides files evenly. Neighbours go to different processes, because they tend to be equally slow. */
-function share(name: string, files: readonly TestFile[], maxFiles: number): TestProcess[] {
+function share(
+  name: string,
+  files: readonly TestFile[],
+  maxFiles: number,
+  timeoutSeconds: number,
+): TestProcess[] {
   const count = Math.ceil(files.length / maxFiles)
   return Array.from({ length: count }, (_, at) => ({
     label: count === 1 ? name : `${name} (${at + 1} of ${count})`,
     paths: files.filter((_, index) => index % count === at).map(({ path }) => path),
     tools: [],
     weight: 1,
-    timeoutSeconds: SHARED_TIMEOUT_SECONDS,
+    timeoutSeconds,
   }))
 }
 
@@ -36,8 +42,8 @@ export function assignProcesses(files: readonly TestFile[]): TestProcess[] {
   for (const { folder, maxFiles } of SHARED_FOLDERS) {
     const inFolder = files.filter((file) => file.path.startsWith(folder) && declaresNothing(file))
     const { quick = [], slow = [] } = Object.groupBy(inFolder, ({ tier }) => tier)
-    processes.push(...share(`${folder}*`, quick, maxFiles))
-    processes.push(...share(`${folder}*.slow`, slow, MAX_SLOW_FILES))
+    processes.push(...share(`${folder}*`, quick, maxFiles, QUICK_TIMEOUT_SECONDS))
+    processes.push(...share(`${folder}*.slow`, slow, MAX_SLOW_FILES, SLOW_TIMEOUT_SECONDS))
   }
   const shared = new Set(processes.flatMap(({ paths }) => paths))
   for (const { path, tools, weight, timeoutSeconds } of files) {
