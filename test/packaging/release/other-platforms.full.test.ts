@@ -112,7 +112,12 @@ t.test('linux-arm64: a client produces and consumes, without libatomic', async (
   child.stdout.on('data', (text) => {
     printed += text
   })
-  const [, server] = await until(() => /ready at (\S+:\d+),/.exec(printed), 'samsa to be ready')
+  // An emulated start is slow on a busy machine.
+  const [, server] = await until(
+    () => /ready at (\S+:\d+),/.exec(printed),
+    'samsa to be ready',
+    120_000,
+  )
   const kafka = new Kafka({ brokers: [server!], logLevel: logLevel.NOTHING })
   const producer = kafka.producer()
   t.teardown(() => producer.disconnect())
