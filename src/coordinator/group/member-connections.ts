@@ -147,7 +147,7 @@ export class MemberConnections {
     if (member === undefined) return undefined
     let closedMs = Number.NEGATIVE_INFINITY
     for (const peer of member.peers) {
-      if (peer.clientClosedMs === undefined || hasTimedOut(peer)) return undefined
+      if (peer.clientClosedMs === undefined || mayHaveTimedOut(peer)) return undefined
       closedMs = Math.max(closedMs, peer.clientClosedMs)
     }
     return this.#nowMs - closedMs
@@ -324,7 +324,7 @@ export class MemberConnections {
  * Tests whether a client may have closed its connection because a heartbeat was late. librdkafka uses
  * the heartbeat interval as the timeout of that request, and can take 10 s to reconnect.
  */
-function hasTimedOut(peer: MemberPeer): boolean {
+function mayHaveTimedOut(peer: MemberPeer): boolean {
   return (peer.abandonedHeartbeatMs ?? 0) >= HEARTBEAT_TIMEOUT_MS && isLibrdkafka(peer)
 }
 
