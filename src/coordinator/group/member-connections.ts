@@ -36,6 +36,10 @@ const MAX_REMOVED = 1000
 const HEARTBEAT_GROWTH = 0.1
 /** The shortest wait in ms for a heartbeat's response that counts as a timeout of the client. */
 const HEARTBEAT_TIMEOUT_MS = 50
+/** Time in ms for librdkafka's first reconnection after such a timeout. */
+const FIRST_RECONNECTION_MS = 3000
+/** The same for later ones. Its backoff grows to 10 s. */
+const LATER_RECONNECTION_MS = 12_000
 const REBALANCING = ['PreparingRebalance', 'CompletingRebalance', 'Assigning', 'Reconciling']
 
 export type { MemberPeer }
@@ -52,6 +56,8 @@ interface Member {
   /** The connection of the member's latest request, and its others that were open at that time. */
   readonly peers: Set<MemberPeer>
   hasWarned: boolean
+  /** Whether its client has reconnected after the timeout of a heartbeat. */
+  hasTimedOut: boolean
 }
 
 interface AwaitedMember {
@@ -140,14 +146,14 @@ export class MemberConnections {
 
   /**
    * Returns the time in ms since a member's client closed its last connection. Returns undefined if
-   * it is connected, if the broker or a timeout closed the connection, or if it has sent no request to this node.
+   * it is connected, if the broker closed the connection, or if it has sent no request to this node.
    */
   disconnectedForMs(groupId: string, memberId: string): number | undefined {
     const member = this.#find(groupId)?.state.members.get(memberId)
     if (member === undefined) return undefined
     let closedMs = Number.NEGATIVE_INFINITY
     for (const peer of member.peers) {
-      if (peer.clientClosedMs === undefined || mayHaveTimedOut(peer)) return undefined
+      if (peer.clientClosedMs === undefined) return undefined
       closedMs = Math.max(closedMs, peer.clientClosedMs)
     }
     return this.#nowMs - closedMs
@@ -165,10 +171,14 @@ export class MemberConnections {
     let member = state.members.get(memberId)
     if (member === undefined) {
       this.expired.joined(groupId, peer)
-      member = { peers: new Set(), hasWarned: false }
+      member = { peers: new Set(), hasWarned: false, hasTimedOut: false }
       state.members.set(memberId, member)
     }
-    for (const each of member.peers) if (each.hasEnded) member.peers.delete(each)
+    for (const each of member.peers) {
+      if (!each.hasEnded) continue
+      if (each !== peer && mayHaveTimedOut(each)) member.hasTimedOut = true
+      member.peers.delete(each)
+    }
     member.peers.add(peer)
     member.hasWarned = false
   }
@@ -210,6 +220,15 @@ export class MemberConnections {
     )
   }
 
+  /**
+   * Tests whether a member may have lost a response because of shortened heartbeat intervals.
+   * librdkafka does not request its assignment again, so its group would not finish the rebalance.
+   */
+  mayLackAssignment(groupId: string, memberId: string): boolean {
+    if (this.services.config.joinHeartbeatIntervalMs < 0) return false
+    return this.#find(groupId)?.state.members.get(memberId)?.hasTimedOut ?? false
+  }
+
   #scheduleCheck(groupId: string, state: GroupConnections): void {
     const { clocks, context } = this.services
     const id = { kind: 'group', name: 'connection check', key: groupId }
@@ -229,16 +248,14 @@ export class MemberConnections {
     const isWaiting = isRebalancing(group)
     const sinceJoinMs = this.#nowMs - state.lastJoinMs
     let mayReconnect = false
-    for (const memberId of state.members.keys()) {
+    for (const [memberId, member] of state.members) {
       const elapsedMs = this.disconnectedForMs(groupId, memberId)
       if (elapsedMs === undefined || memberId === exceptMemberId) continue
       // No join waits for a member that disconnected after the rebalance.
       if (!isWaiting && elapsedMs < sinceJoinMs) continue
       const isSpared = state.sparesStaticMembers && isStatic(group, memberId)
       const isRemoving = this.#isRemoving(state) && !isSpared
-      const timeoutMs = isRemoving
-        ? this.services.config.disconnectedMemberTimeoutMs
-        : WARNING_DELAY_MS
+      const timeoutMs = isRemoving ? this.#reconnectionMs(member) : WARNING_DELAY_MS
       if (elapsedMs < timeoutMs) mayReconnect = true
       else if (isRemoving) this.#remove(group, state, memberId)
       // A share group is always stable, but assigns partitions to the disconnected member.
@@ -246,6 +263,13 @@ export class MemberConnections {
     }
     if (isWaiting && sinceJoinMs >= LOADED_WARNING_DELAY_MS) this.#reportLoaded(group, state)
     return isWaiting || mayReconnect
+  }
+
+  /** Returns the time in ms that a disconnected member gets before its removal. */
+  #reconnectionMs({ peers, hasTimedOut }: Member): number {
+    const timeoutMs = this.services.config.disconnectedMemberTimeoutMs
+    if (!peers.values().some(mayHaveTimedOut)) return timeoutMs
+    return Math.max(timeoutMs, hasTimedOut ? LATER_RECONNECTION_MS : FIRST_RECONNECTION_MS)
   }
 
   /** Reports the members that have sent no request since a restart or a change of the coordinator. */
@@ -322,7 +346,7 @@ export class MemberConnections {
 
 /**
  * Tests whether a client may have closed its connection because a heartbeat was late. librdkafka uses
- * the heartbeat interval as the timeout of that request, and can take 10 s to reconnect.
+ * the heartbeat interval as the timeout of that request.
  */
 function mayHaveTimedOut(peer: MemberPeer): boolean {
   return (peer.abandonedHeartbeatMs ?? 0) >= HEARTBEAT_TIMEOUT_MS && isLibrdkafka(peer)

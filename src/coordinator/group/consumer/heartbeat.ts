@@ -163,6 +163,7 @@ export class ConsumerGroupHeartbeat {
     const sendsAssignment =
       request.memberEpoch === JOINING_MEMBER_EPOCH ||
       isFullRequest ||
+      this.services.connections.mayLackAssignment(request.groupId, memberId) ||
       !sameAssignment(before.assignedPartitions, assignedPartitions)
     return {
       errorCode: ErrorCode.NONE,

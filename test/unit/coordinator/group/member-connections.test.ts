@@ -58,22 +58,43 @@ t.test('a join removes and fences a disconnected member, whose offsets remain', 
   t.same(groups.warnings, [])
 })
 
-for (const [abandonedHeartbeatMs, isKept] of [
-  [49, false],
-  [50, true],
-] as const) {
-  t.test(
-    `librdkafka disconnects ${abandonedHeartbeatMs} ms after an unanswered heartbeat`,
-    async (t) => {
-      const { groups, first, close } = await groupOfOne()
+t.test('librdkafka gets longer to reconnect after an unanswered heartbeat', async (t) => {
+  // The waits for a heartbeat's response on successive connections, and the time until the removal.
+  const cases = [
+    [[49], TIMEOUT_MS],
+    [[50], 3000],
+    [[50, 50], 12_000],
+    [[49, 50], 3000],
+    [[50, 49], TIMEOUT_MS],
+  ] as const
+  for (const [waits, removalMs] of cases) {
+    const { groups, first, close } = await groupOfOne()
+    let closeLatest = close
+    for (const [index, abandonedHeartbeatMs] of waits.entries()) {
+      if (index > 0) {
+        closeLatest = connect(groups)
+        await groups.heartbeat(first)
+      }
       Object.assign(groups.peer!, { abandonedHeartbeatMs })
-      close()
-      await joinAndPass(groups, 2000)
-      t.equal((await memberIds(groups)).includes(first.memberId), isKept)
-      t.same(groups.warnings, [])
-    },
-  )
-}
+      closeLatest()
+      // A delayed request reaches the coordinator after its connection has closed.
+      await groups.heartbeat(first)
+    }
+    await joinAndPass(groups, removalMs - 50)
+    t.ok((await memberIds(groups)).includes(first.memberId), `${waits}: not before ${removalMs}`)
+    await pass(groups, 100)
+    t.notOk((await memberIds(groups)).includes(first.memberId), `${waits}: then it is removed`)
+    t.same(groups.warnings, [])
+  }
+})
+
+t.test('without removals, a member with an unanswered heartbeat causes the warning', async (t) => {
+  const { groups, close } = await groupOfOne({ groupInitialRebalanceDelayMs: 0 })
+  Object.assign(groups.peer!, { abandonedHeartbeatMs: 50 })
+  close()
+  await joinAndPass(groups, 2000)
+  t.match(groups.warnings, [/its client has disconnected/])
+})
 
 t.test('a member that disconnects during a join gets time to reconnect', async (t) => {
   const { groups, first, close } = await groupOfOne()

@@ -89,7 +89,7 @@ for (const kind of ['Consumer', 'Share', 'Streams'] as const) {
 }
 
 // librdkafka closes its connection when a heartbeat takes longer than the heartbeat interval.
-t.test('a member whose heartbeat timed out keeps its session', async (t) => {
+t.test('a member whose heartbeat timed out is removed after the others', async (t) => {
   await using broker = await startBroker({ ...OPTIONS, config: NO_RECONNECTION_TIME })
   const address = broker.bootstrapServers
   const names = ['late', 'queued', 'answered', 'committing', 'java']
@@ -127,6 +127,45 @@ t.test('a member whose heartbeat timed out keeps its session', async (t) => {
   await until(async () => (await members()).length <= 3, 'the removals', PATIENCE_MS)
   await sleep(SILENCE_MS)
   t.same(await members(), ['late', 'new', 'queued'])
+  await until(async () => (await members()).length === 1, 'the later removals', PATIENCE_MS)
+})
+
+t.test('under fast, librdkafka gets its assignment again after a lost response', async (t) => {
+  const cases = [
+    ['fast', 'librdkafka', true],
+    ['fast', 'apache-kafka-java', false],
+    ['test', 'librdkafka', false],
+  ] as const
+  for (const [profile, clientSoftwareName, isRepeated] of cases) {
+    await using broker = await startBroker({ ...OPTIONS, profile })
+    const { client, response } = await join(broker.bootstrapServers, 'Consumer', 'first')
+    await call(client, ApiKey.ApiVersions, 3, { clientSoftwareName, clientSoftwareVersion: '1' })
+    const request = { groupId: 'group', memberId: 'first', memberEpoch: response.memberEpoch }
+    const heartbeat = (each: WireClient) => call(each, ApiKey.ConsumerGroupHeartbeat, 1, request)
+    t.equal((await heartbeat(client)).assignment, null)
+    const drop = broker.faults.drop('ConsumerGroupHeartbeat').once()
+    void client.send(ApiKey.ConsumerGroupHeartbeat, 1, request)
+    await drop.waitForHits()
+    await sleep(SILENCE_MS)
+    client.close()
+    await sleep(SILENCE_MS)
+    const { assignment } = await heartbeat(connect(broker.bootstrapServers))
+    t.equal(assignment !== null, isRepeated, `${profile}, ${clientSoftwareName}`)
+  }
+})
+
+t.test('a static member is replaced although its heartbeat was unanswered', async (t) => {
+  await using broker = await startBroker(OPTIONS)
+  const { client } = await join(broker.bootstrapServers, 'Consumer', 'first', 'instance')
+  const software = { clientSoftwareName: 'librdkafka', clientSoftwareVersion: '1' }
+  await call(client, ApiKey.ApiVersions, 3, software)
+  const drop = broker.faults.drop('ConsumerGroupHeartbeat').once()
+  void client.send(ApiKey.ConsumerGroupHeartbeat, 1, { groupId: 'group', memberId: 'first' })
+  await drop.waitForHits()
+  await sleep(SILENCE_MS)
+  client.close()
+  const { members } = await join(broker.bootstrapServers, 'Consumer', 'second', 'instance')
+  t.same(await members(), ['second'])
 })
 
 for (const kind of ['Consumer', 'Streams'] as const) {
