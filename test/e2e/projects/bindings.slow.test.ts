@@ -144,7 +144,7 @@ t.test("one invalid record does not overrule the project's schema file", async (
 })
 
 t.test("accidental matches do not confirm the project's schema file", async (t) => {
-  const topics = ['texts', 'digits', 'framed'].map(
+  const topics = ['texts', 'digits', 'half', 'framed'].map(
     (topic) => `${topic}: { valueSchema: { file: long.avsc } }`,
   )
   await using machine = new Machine(t, {
@@ -157,7 +157,8 @@ t.test("accidental matches do not confirm the project's schema file", async (t) 
   await using other = await startBroker({
     seed: {
       topics: {
-        texts: withValues('7', '8', '9', '10', '11'),
+        texts: withValues('8', '9', '10', '11', '12'),
+        half: withValues('8', '9', 'garbage', 'garbage'),
         digits: withValues('7', '8', 'garbage'),
         framed: withValues(Buffer.of(0, 0, 0, 0, 1, 4)),
       },
@@ -168,6 +169,7 @@ t.test("accidental matches do not confirm the project's schema file", async (t) 
   t.match(await produce('texts'), { exitCode: 1, stderr: /not all recent values .* match/ })
   t.match(await produce('framed'), { exitCode: 1, stderr: /no recent value .* matches/ })
   t.match(await produce('digits'), SILENT, 'one faulty record among printable ones')
+  t.match(await produce('half'), SILENT, 'half of the records match')
 })
 
 t.test("advice names a local broker's schema file by a path that works", async (t) => {

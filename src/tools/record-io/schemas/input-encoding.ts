@@ -79,6 +79,8 @@ async function sampledEncoding(
   const count = (await fittingRecords(records, part, schema, formats)).length
   if (count === 0 && !fits) return misfit ? { kind: 'plain', problem: misfit, schema } : TEXT
   const isAll = count === sample.length
+  // The verdict on the whole input overrules a sample that matches by accident.
+  if (isAll && misfit) return { kind: 'plain', problem: misfit, schema }
   if (!isNamed && (isAll || fits)) {
     if (!(await hasTextReading(sample, part, schema, formats))) return STORED
     const problem = `The file's ${part}s are valid for ${schemaName(schema)} both as stored bytes and as text`

@@ -15,8 +15,11 @@ import {
 
 const EMPTY: RecordData = { key: Buffer.alloc(0), value: Buffer.alloc(0), headers: [] }
 
+const WHITESPACE = Buffer.from('\t\n\r')
+
+/** Text rarely starts with a tab or a line break, which are common as the first byte of Avro and Protobuf. */
 export const isPrintable = (bytes: Buffer): boolean =>
-  isUtf8(bytes) && bytes.every((byte) => byte >= 0x20)
+  isUtf8(bytes) && bytes.every((byte, i) => byte >= 0x20 || (i > 0 && WHITESPACE.includes(byte)))
 
 /** Tests whether data that fits a schema proves its use. Printable text can be valid Avro or Protobuf by accident. */
 export function provesSchema(bytes: Buffer, schema: TopicSchema): boolean {

@@ -62,7 +62,9 @@ export async function findContradiction(
   const fitting = await fittingRecords(records, part, schema, async () => store.formats)
   if (fitting.some((record) => provesSchema(record[part]!, schema))) return undefined
   const hasSchemaId = records.some((record) => likelySchemaId(record, part) !== undefined)
-  if (records.length - fitting.length < MIN_MISMATCHES && !hasSchemaId) return undefined
+  const mismatches = records.length - fitting.length
+  if (!hasSchemaId && (mismatches < MIN_MISMATCHES || mismatches <= fitting.length))
+    return undefined
   const verdict =
     fitting.length === 0
       ? `no recent ${part} on this cluster matches`

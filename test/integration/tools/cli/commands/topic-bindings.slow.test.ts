@@ -531,6 +531,32 @@ t.test('half of the whole input must match, and not half of one chunk', async (t
   t.equal(await broker.topic('long').count(), 2000)
 })
 
+t.test('an import is not judged by its first keys, if they have no reading as text', async (t) => {
+  const keys = [...Array(20_000).fill('A'), ...Array(30_000).fill('AB')]
+  const topics = {
+    long: { keySchema: { file: LONG_AVSC } },
+    letters: { records: keys.map((key) => ({ key, value: 'a' })) },
+  }
+  await using broker = await startBroker({ ...START, seed: { topics } })
+  const exported = file('letters.jsonl', '')
+  await command(broker, 'export', 'letters', exported)
+  await t.rejects(command(broker, 'import', 'long', exported), /Most keys do not match/)
+  t.equal(await broker.topic('long').count(), 0)
+})
+
+t.test('a tab or a line break does not make text prove a schema', async (t) => {
+  const valueSchema = { file: file('string.avsc', '"string"') }
+  await using broker = await startBroker({ ...START, seed: { topics: { avro: { valueSchema } } } })
+  for (const [index, space] of ['\t', '\n', '\r'].entries()) {
+    // The character 2 is the Avro length 25.
+    await broker.topic(`log${index}`).produce(`2026-01-10T12:00:00Z${space}login`, 'ab', 'cd')
+    await t.rejects(command(broker, 'resend', `log${index}`, '--to', 'avro'), /Most values do not/)
+  }
+  await broker.topic('backup').produce('\nhello', 'ab', 'cd')
+  await command(broker, 'resend', 'backup', '--to', 'avro')
+  t.equal(await broker.topic('avro').count(), 3, 'as the first byte, it is a length')
+})
+
 t.test('the output of samsa records warns only about schema ids that it has', async (t) => {
   const schemas = { 'pay-value': { versions: [{ schema: '"int"' }] } }
   const seed = { schemas, topics: { pay: { records: [{ value: 1 }] } } }
