@@ -1,4 +1,5 @@
 import type { RequestClient } from '../../client/node-client.ts'
+import { isRetriablePartitionError } from '../../client/retry.ts'
 import { MAX_RECORDS_PER_USER_OP } from '../../controller/decision.ts'
 import { pause } from '../../env/time/clock.ts'
 import { ConfigResourceType } from '../../metadata/config/resource.ts'
@@ -200,11 +201,7 @@ export class Admin {
 
   async #empty(topic: string, partition: number): Promise<void> {
     const brokers = this.brokers()
-    // Another broker may not support that query. The deletion reports any other failure.
-    const end = await listLogEnd(brokers, { topic, partition }).then(
-      ({ errorCode, offset }) => (errorCode === ErrorCode.NONE ? offset : 0),
-      () => 0,
-    )
+    const end = await this.#logEnd(topic, partition)
     const deadlineMs = brokers.clock.monotonicMs() + REPLICATION_MS
     for (;;) {
       const start = await this.deleteRecords(topic, partition, HIGH_WATERMARK)
@@ -216,6 +213,18 @@ export class Admin {
         )
       }
       await pause(brokers.clock, REPLICATION_POLL_MS)
+    }
+  }
+
+  /** Returns 0 if the broker refuses the query permanently. It may not support it, or refuse the deletion too. */
+  async #logEnd(topic: string, partition: number): Promise<number> {
+    try {
+      const { errorCode, offset } = await listLogEnd(this.brokers(), { topic, partition })
+      require(errorCode, `${topic}-${partition}`)
+      return offset
+    } catch (error) {
+      if (isRetriablePartitionError(error)) throw error
+      return 0
     }
   }
 

@@ -127,6 +127,22 @@ t.test('topics purge names the partitions that it has emptied', (t) =>
   }),
 )
 
+t.test('topics purge needs the end of the log, unless the broker refuses that query', (t) =>
+  CommandCluster.run(1, async (cluster) => {
+    await createTopic(cluster)
+    let error: ErrorName = 'REQUEST_TIMED_OUT'
+    cluster.hooks.add((name, exchange) => {
+      const { replicaId } = exchange.request as { replicaId?: number }
+      return name === 'ListOffsets' && replicaId === -2 ? refuse(exchange, error) : undefined
+    })
+    t.match(await run(cluster, 'topics purge t'), { exitCode: 1, stderr: /REQUEST_TIMED_OUT/ })
+    t.equal((await samsa(cluster, ['export', 't'])).lines.length, 3)
+    error = 'INVALID_REQUEST'
+    t.equal((await run(cluster, 'topics purge t')).exitCode, 0)
+    t.strictSame((await samsa(cluster, ['export', 't'])).lines, [])
+  }),
+)
+
 t.test('topics trim names the partitions that it has trimmed', (t) =>
   CommandCluster.run(1, async (cluster) => {
     await createTopic(cluster)
