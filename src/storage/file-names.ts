@@ -37,6 +37,8 @@ export const BROKER_RECORD_FILE = '.samsa-broker'
 export const PROJECT_MARKER_FILE = '.samsa-project'
 /** Lists the free ports that earlier starts have selected. */
 export const PORTS_FILE = '.samsa-ports'
+/** In the metadata log's directory. Apache Kafka and earlier releases delete it, so it proves that neither has run since. */
+export const ROLLBACK_MARKER_FILE = `samsa-rollback${DELETED_SUFFIX}`
 /** Records the effects of startup seeds. */
 export const SEED_RECORD_FILE = 'samsa-seeded-subjects'
 

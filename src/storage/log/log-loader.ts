@@ -10,6 +10,7 @@ import {
   LOG_SUFFIX,
   offsetOfFile,
   RAFT_SNAPSHOT_DELETED_SUFFIX,
+  ROLLBACK_MARKER_FILE,
   SWAP_SUFFIX,
   TEMPORARY_SUFFIX,
   TIME_INDEX_SUFFIX,
@@ -124,6 +125,7 @@ class LogLoader {
     const { context, directory } = this.options
     const names: string[] = []
     for (const name of this.#removeIncompleteSwaps(entries)) {
+      if (name === ROLLBACK_MARKER_FILE) continue
       const isLeftover =
         (name.endsWith(DELETED_SUFFIX) && !name.endsWith(RAFT_SNAPSHOT_DELETED_SUFFIX)) ||
         name.endsWith(CLEANED_SUFFIX) ||

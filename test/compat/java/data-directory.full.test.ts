@@ -2,6 +2,7 @@
 // @weight 2
 // @timeout 900
 
+import { renameSync } from 'node:fs'
 import { t } from '#tap'
 import { startBroker } from '../../../src/index.ts'
 import { runTool, startApacheKafka } from '../../support/apache-kafka/apache-kafka.ts'
@@ -62,4 +63,27 @@ t.test('a data directory moves from a killed Apache Kafka to samsa and back', as
   t.teardown(() => last.stop('SIGKILL'))
   t.strictSame(await consume(last.bootstrapServers, expected.length), [...expected].sort())
   await last.stop()
+})
+
+t.test('no rollback of a reset deletes the records that Apache Kafka has written', async (t) => {
+  const directory = temporaryDirectory(t)
+  const first = await startApacheKafka({ directory, heap: HEAP })
+  await first.stop()
+  const options = { profile: 'kafka', directory: first.dataDirectory } as const
+  const broker = await startBroker(options)
+  await broker.topic(TOPIC).produce('before')
+  await broker.reset()
+  await broker.close()
+  // The reset was killed before its last step.
+  renameSync(`${options.directory}/samsa-undo`, `${options.directory}/samsa-undo.pending`)
+
+  const kafka = await startApacheKafka({ directory, heap: HEAP })
+  t.teardown(() => kafka.stop('SIGKILL'))
+  await produce(kafka.bootstrapServers, ['kafka'], 'none')
+  await kafka.stop('SIGKILL')
+
+  await using last = await startBroker(options)
+  t.strictSame(await consume(last.bootstrapServers, 1), ['kafka'])
+  await last.undoReset()
+  t.strictSame(await consume(last.bootstrapServers, 1), ['before'])
 })

@@ -4,6 +4,7 @@ import type { Image } from '../image/image.ts'
 import { readImageFile, writeImageFile } from '../image/image-file.ts'
 import { toSnapshot } from '../image/snapshot.ts'
 import {
+  allowRollback,
   type ContentDirectory,
   contentDirectories,
   PENDING_UNDO_FILE,
@@ -76,11 +77,13 @@ export class FileUndo implements UndoStore {
 
   async stage(image: Image, reservedBytes: number): Promise<boolean> {
     const running = this.running()
-    const { disk, path } = this.#directories()[0]!
+    const directory = this.#directories()[0]!
+    const { disk, path } = directory
     const names = image.topics.map(({ name }) => name)
     if (recordBytes(running, names) + reservedBytes > disk.space(path).usableBytes) return false
     const temporary = `${path}/${TEMPORARY_UNDO_FILE}`
     try {
+      allowRollback(directory)
       await writeImageFile(disk, temporary, image)
     } catch (error) {
       disk.remove(temporary)

@@ -5,7 +5,12 @@ import { groupIds } from '../../admin/inspect/groups.ts'
 import { OPEN_STATES, transactionListing } from '../../admin/inspect/transactions.ts'
 import type { LocalBrokers } from '../../diagnostics/local-broker.ts'
 import type { Image, ImagePartition, ImageTopic } from '../image/image.ts'
-import { type ContentDirectory, contentDirectories, LOADING_FILE } from '../nodes/content-files.ts'
+import {
+  allowRollback,
+  type ContentDirectory,
+  contentDirectories,
+  LOADING_FILE,
+} from '../nodes/content-files.ts'
 import type { LoadedSeed } from '../seed/loaded-seed.ts'
 import { hasHadRecords } from '../seed/seed-tracker.ts'
 import { SEED_TRANSACTIONAL_ID } from '../seed/seed-transactions.ts'
@@ -86,7 +91,9 @@ async function whileRecorded<T>(
   remove: (() => Promise<void>) | undefined,
 ): Promise<T> {
   if (load.topics.length + load.ends.length === 0) return task()
-  const { disk, path } = contentDirectories(running)[0]!
+  const directory = contentDirectories(running)[0]!
+  const { disk, path } = directory
+  allowRollback(directory)
   disk.replaceFileSync(`${path}/${LOADING_FILE}`, Buffer.from(JSON.stringify(load)))
   let result: T
   try {

@@ -27,7 +27,7 @@ import type { FaultyDisk } from '../faults/faulty-disk.ts'
 import type { CleanupHold } from '../seed/cleanup-hold.ts'
 import { AdvertisedAddress } from './advertised-address.ts'
 import type { MovableClocks } from './broker-clock.ts'
-import { cancelRollback, protectUndoFiles } from './content-files.ts'
+import { cancelRollback, mayRollBack, protectUndoFiles } from './content-files.ts'
 import { pendingCommits } from './pending-commits.ts'
 import type { BrokerSecurity } from './security/broker-security.ts'
 import { StartupGate } from './startup-gate.ts'
@@ -238,7 +238,7 @@ export class BrokerNode {
     for (const { path, offline } of server.services.logs.directories) {
       if (offline) continue
       protectUndoFiles(options.disk, path, logger)
-      if (this.#hasRun) cancelRollback(options.disk, path, logger)
+      if (this.#hasRun || !mayRollBack(server.services)) cancelRollback(options.disk, path, logger)
     }
     this.#hasRun = true
     // A listener on all interfaces may be behind a forwarded port, so its local address is not reliable.

@@ -1,7 +1,10 @@
 // The files in which a broker saves its contents and its unfinished changes. Apache Kafka ignores them.
 
+import type { BrokerServices } from '../../../broker/services.ts'
 import type { Disk } from '../../../env/disk/disk.ts'
 import type { Logger } from '../../../env/logger.ts'
+import { METADATA_DIRECTORY } from '../../../raft/quorum.ts'
+import { ROLLBACK_MARKER_FILE } from '../../../storage/file-names.ts'
 import type { LocalBrokers } from '../../diagnostics/local-broker.ts'
 
 /** The contents before the last reset, including passwords in dynamic configs. */
@@ -46,14 +49,27 @@ export function cancelRollback(disk: Disk, directory: string, logger: Logger): v
 }
 
 export interface ContentDirectory {
+  readonly broker: BrokerServices
   readonly disk: Disk
   readonly path: string
 }
 
 /** Returns the directory of these files for each running broker. */
 export function contentDirectories({ each }: LocalBrokers): readonly ContentDirectory[] {
-  return each.flatMap(({ disk, logs }) => {
-    const directory = logs.directories.find(({ offline }) => !offline)
-    return directory === undefined ? [] : { disk, path: directory.path }
+  return each.flatMap((broker) => {
+    const directory = broker.logs.directories.find(({ offline }) => !offline)
+    return directory === undefined ? [] : { broker, disk: broker.disk, path: directory.path }
   })
+}
+
+const rollbackMarker = ({ logs }: BrokerServices): string =>
+  `${logs.metadataDirectory.path}/${METADATA_DIRECTORY}/${ROLLBACK_MARKER_FILE}`
+
+/** Tests that no other program has opened the data since {@link allowRollback}. A rollback would delete its records. */
+export const mayRollBack = (broker: BrokerServices): boolean =>
+  broker.disk.stat(rollbackMarker(broker)) !== undefined
+
+/** Lets the next start roll back a change. Call this before the directory records that change. @throws DiskError */
+export function allowRollback({ broker, disk }: ContentDirectory): void {
+  if (!mayRollBack(broker)) disk.replaceFileSync(rollbackMarker(broker), Buffer.alloc(0))
 }

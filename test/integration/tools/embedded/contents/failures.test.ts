@@ -163,6 +163,39 @@ t.test('the next start rolls back a killed reset, and keeps the earlier undo', a
   t.strictSame(await valuesOf(last, 'a'), ['seeded', 'first'])
 })
 
+/** Writes to topic `a` as Apache Kafka or an earlier release would: it ignores samsa's files, and deletes leftovers. */
+async function writeAsOtherProgram(directory: string, ignored: string): Promise<void> {
+  renameSync(join(directory, ignored), `${directory}.ignored`)
+  rmSync(join(directory, '__cluster_metadata-0/samsa-rollback.deleted'))
+  const other = await startBroker({ directory })
+  await other.topic('a').produce('later')
+  await other.close()
+  renameSync(`${directory}.ignored`, join(directory, ignored))
+}
+
+t.test('a killed reset is not rolled back after another program has run', async (t) => {
+  const directory = temporaryDirectory(t)
+  const seed = { topics: { a: { records: [{ value: 'seeded' }] } } }
+  const broker = await start(t, { directory, seed })
+  await broker.topic('a').produce('before')
+  const killed = killedAt(t, broker, directory, /a-0.\d+\.log$/)
+  await broker.reset()
+  await writeAsOtherProgram(killed, 'samsa-undo.pending')
+  const next = await start(t, { directory: killed })
+  t.equal((await valuesOf(next, 'a')).at(-1), 'later')
+  await next.undoReset()
+  t.strictSame(await valuesOf(next, 'a'), ['seeded', 'before'])
+})
+
+t.test('a killed load is not removed after another program has run', async (t) => {
+  const directory = temporaryDirectory(t)
+  const broker = await start(t, { directory })
+  const killed = killedAt(t, broker, directory, /a-0.\d+\.log$/)
+  await broker.seed({ topics: { a: { records: [{ value: 'seeded' }] } } })
+  await writeAsOtherProgram(killed, 'samsa-loading')
+  t.strictSame(await valuesOf(await start(t, { directory: killed }), 'a'), ['later'])
+})
+
 t.test('no rollback follows a restart after which clients can write', async (t) => {
   const directory = temporaryDirectory(t)
   const broker = await startBroker({ directory })
