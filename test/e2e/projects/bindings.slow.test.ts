@@ -144,7 +144,7 @@ t.test("one invalid record does not overrule the project's schema file", async (
 })
 
 t.test("accidental matches do not confirm the project's schema file", async (t) => {
-  const topics = ['texts', 'digits', 'half', 'framed'].map(
+  const topics = ['texts', 'digits', 'framed'].map(
     (topic) => `${topic}: { valueSchema: { file: long.avsc } }`,
   )
   await using machine = new Machine(t, {
@@ -157,8 +157,7 @@ t.test("accidental matches do not confirm the project's schema file", async (t) 
   await using other = await startBroker({
     seed: {
       topics: {
-        texts: withValues('8', '9', '10', '11', '12'),
-        half: withValues('8', '9', 'garbage', 'garbage'),
+        texts: withValues('7', '8', '9', '10', '11'),
         digits: withValues('7', '8', 'garbage'),
         framed: withValues(Buffer.of(0, 0, 0, 0, 1, 4)),
       },
@@ -169,7 +168,24 @@ t.test("accidental matches do not confirm the project's schema file", async (t) 
   t.match(await produce('texts'), { exitCode: 1, stderr: /not all recent values .* match/ })
   t.match(await produce('framed'), { exitCode: 1, stderr: /no recent value .* matches/ })
   t.match(await produce('digits'), SILENT, 'one faulty record among printable ones')
-  t.match(await produce('half'), SILENT, 'half of the records match')
+})
+
+t.test("a minority of faulty records does not overrule the project's schema file", async (t) => {
+  const topics = ['half', 'most'].map((topic) => `${topic}: { valueSchema: { file: text.avsc } }`)
+  await using machine = new Machine(t, {
+    [`a/${FILE}`]: `seed: { topics: { ${topics.join(', ')} } }`,
+    'a/text.avsc': '"string"',
+  })
+  // The character H is the Avro length 36, so a serialized UUID is printable.
+  const [valid, faulty] = [{ value: `H${'0'.repeat(36)}` }, { value: 'garbage' }]
+  const half = [valid, valid, faulty, faulty]
+  await using other = await startBroker({
+    seed: { topics: { half: { records: half }, most: { records: [...half, faulty] } } },
+  })
+  const produce = (topic: string) =>
+    machine.run('a', `produce ${topic} text --bootstrap ${other.bootstrapServers}`)
+  t.match(await produce('half'), SILENT)
+  t.match(await produce('most'), { exitCode: 1, stderr: /not all recent values .* match/ })
 })
 
 t.test("advice names a local broker's schema file by a path that works", async (t) => {

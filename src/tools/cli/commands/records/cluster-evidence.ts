@@ -63,8 +63,9 @@ export async function findContradiction(
   if (fitting.some((record) => provesSchema(record[part]!, schema))) return undefined
   const hasSchemaId = records.some((record) => likelySchemaId(record, part) !== undefined)
   const mismatches = records.length - fitting.length
-  if (!hasSchemaId && (mismatches < MIN_MISMATCHES || mismatches <= fitting.length))
-    return undefined
+  // Every single character is a valid Avro number.
+  const matches = fitting.filter((record) => record[part]!.length > 1).length
+  if (!hasSchemaId && (mismatches < MIN_MISMATCHES || mismatches <= matches)) return undefined
   const verdict =
     fitting.length === 0
       ? `no recent ${part} on this cluster matches`
