@@ -91,7 +91,7 @@ export class Connection implements SocketListener, LargeRequestReader {
   #queuedBytes = 0
   readonly #inFlight = new Queue<InFlight>()
   /** The oldest ConsumerGroupHeartbeat that is queued or in flight. */
-  #heartbeat: { readonly frame: Buffer; readonly receivedMs: number } | undefined
+  #heartbeat: { readonly frame: Buffer; readonly receivedMs: number; isQueued: boolean } | undefined
   /** The incoming frame is counted by {@link LargeRequests}. */
   #isLarge = false
   /** The incoming frame is waiting for memory. */
@@ -245,6 +245,7 @@ export class Connection implements SocketListener, LargeRequestReader {
       }
       const frame = this.#queued.shift()!
       this.#dequeued(frame)
+      if (this.#heartbeat?.frame === frame) this.#heartbeat.isQueued = false
       this.peer.isPipelining = this.#queued.size > 0
       this.peer.acceptsRegions =
         this.socket.writeRegions !== undefined && this.owner.frameListener === undefined
@@ -285,7 +286,9 @@ export class Connection implements SocketListener, LargeRequestReader {
   #recordClientClose(): void {
     const nowMs = this.owner.monotonicMs()
     this.peer.clientClosedMs = nowMs
-    if (this.#heartbeat) this.peer.abandonedHeartbeatMs = nowMs - this.#heartbeat.receivedMs
+    if (this.#heartbeat === undefined) return
+    const { receivedMs, isQueued } = this.#heartbeat
+    this.peer.abandonedHeartbeat = { waitedMs: nowMs - receivedMs, isQueued }
   }
 
   #reportSize(bytes: Buffer): void {
@@ -320,7 +323,7 @@ export class Connection implements SocketListener, LargeRequestReader {
     this.#queued.push(frame)
     this.#queuedBytes += frame.length
     if (frame.length >= 2 && readInt16(frame, 0) === ApiKey.ConsumerGroupHeartbeat) {
-      this.#heartbeat ??= { frame, receivedMs: this.lastActiveMs }
+      this.#heartbeat ??= { frame, receivedMs: this.lastActiveMs, isQueued: true }
     }
     if (frame.length <= this.owner.limits.maxQueuedBytes) return
     const { largeRequests } = this.owner

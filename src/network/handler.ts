@@ -49,8 +49,8 @@ export interface Peer {
   hasEnded: boolean
   /** When the client closed the connection, on the monotonic pacing clock. Undefined if the server closed it first. */
   clientClosedMs?: number | undefined
-  /** How long a ConsumerGroupHeartbeat had waited for its response when the client closed the connection, in ms. */
-  abandonedHeartbeatMs?: number | undefined
+  /** The ConsumerGroupHeartbeat that had no response when the client closed the connection. A queued one was behind another request. */
+  abandonedHeartbeat?: { readonly waitedMs: number; readonly isQueued: boolean } | undefined
   /** Each is called once when the client ends its side of the connection. */
   readonly endListeners: Set<() => void>
   /** Each is called once when the connection closes and responses can no longer be delivered. */

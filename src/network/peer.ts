@@ -31,7 +31,7 @@ export function newPeer(
     acceptsRegions: false,
     hasEnded: false,
     clientClosedMs: undefined,
-    abandonedHeartbeatMs: undefined,
+    abandonedHeartbeat: undefined,
     endListeners: new Set(),
     closeListeners: new Set(),
   }

@@ -11,7 +11,7 @@ const MAX_EXPIRED_MEMBERS = 100
 const DISCONNECTED_RETENTION_MS = 60 * 60_000
 
 export type MemberPeer = Readonly<
-  Pick<Peer, 'hasEnded' | 'clientClosedMs' | 'abandonedHeartbeatMs' | 'clientSoftwareName'>
+  Pick<Peer, 'hasEnded' | 'clientClosedMs' | 'abandonedHeartbeat' | 'clientSoftwareName'>
 >
 
 /** An event whose cause the client's error code does not show. */

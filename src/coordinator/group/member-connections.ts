@@ -268,7 +268,10 @@ export class MemberConnections {
   /** Returns the time in ms that a disconnected member gets before its removal. */
   #reconnectionMs({ peers, hasTimedOut }: Member): number {
     const timeoutMs = this.services.config.disconnectedMemberTimeoutMs
-    if (!peers.values().some(mayHaveTimedOut)) return timeoutMs
+    const timedOut = [...peers].filter(mayHaveTimedOut)
+    if (timedOut.length === 0) return timeoutMs
+    // A fault that holds heartbeats also hides the member's reconnections from the coordinator.
+    if (timedOut.some((peer) => !peer.abandonedHeartbeat!.isQueued)) return Number.POSITIVE_INFINITY
     return Math.max(timeoutMs, hasTimedOut ? LATER_RECONNECTION_MS : FIRST_RECONNECTION_MS)
   }
 
@@ -349,7 +352,7 @@ export class MemberConnections {
  * the heartbeat interval as the timeout of that request.
  */
 function mayHaveTimedOut(peer: MemberPeer): boolean {
-  return (peer.abandonedHeartbeatMs ?? 0) >= HEARTBEAT_TIMEOUT_MS && isLibrdkafka(peer)
+  return (peer.abandonedHeartbeat?.waitedMs ?? 0) >= HEARTBEAT_TIMEOUT_MS && isLibrdkafka(peer)
 }
 
 function describeWait({ groupId }: AnyGroup, memberId: string, session: TimerProgress): string {

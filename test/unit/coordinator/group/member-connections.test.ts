@@ -58,7 +58,7 @@ t.test('a join removes and fences a disconnected member, whose offsets remain', 
   t.same(groups.warnings, [])
 })
 
-t.test('librdkafka gets longer to reconnect after an unanswered heartbeat', async (t) => {
+t.test('librdkafka gets longer to reconnect after a queued heartbeat', async (t) => {
   // The waits for a heartbeat's response on successive connections, and the time until the removal.
   const cases = [
     [[49], TIMEOUT_MS],
@@ -70,12 +70,12 @@ t.test('librdkafka gets longer to reconnect after an unanswered heartbeat', asyn
   for (const [waits, removalMs] of cases) {
     const { groups, first, close } = await groupOfOne()
     let closeLatest = close
-    for (const [index, abandonedHeartbeatMs] of waits.entries()) {
+    for (const [index, waitedMs] of waits.entries()) {
       if (index > 0) {
         closeLatest = connect(groups)
         await groups.heartbeat(first)
       }
-      Object.assign(groups.peer!, { abandonedHeartbeatMs })
+      Object.assign(groups.peer!, { abandonedHeartbeat: { waitedMs, isQueued: true } })
       closeLatest()
       // A delayed request reaches the coordinator after its connection has closed.
       await groups.heartbeat(first)
@@ -88,9 +88,17 @@ t.test('librdkafka gets longer to reconnect after an unanswered heartbeat', asyn
   }
 })
 
+t.test('librdkafka keeps its session if its heartbeat itself was held', async (t) => {
+  const { groups, first, close } = await groupOfOne()
+  Object.assign(groups.peer!, { abandonedHeartbeat: { waitedMs: 50, isQueued: false } })
+  close()
+  await joinAndPass(groups, 13_000)
+  t.ok((await memberIds(groups)).includes(first.memberId))
+})
+
 t.test('without removals, a member with an unanswered heartbeat causes the warning', async (t) => {
   const { groups, close } = await groupOfOne({ groupInitialRebalanceDelayMs: 0 })
-  Object.assign(groups.peer!, { abandonedHeartbeatMs: 50 })
+  Object.assign(groups.peer!, { abandonedHeartbeat: { waitedMs: 50, isQueued: false } })
   close()
   await joinAndPass(groups, 2000)
   t.match(groups.warnings, [/its client has disconnected/])

@@ -89,7 +89,7 @@ for (const kind of ['Consumer', 'Share', 'Streams'] as const) {
 }
 
 // librdkafka closes its connection when a heartbeat takes longer than the heartbeat interval.
-t.test('a member whose heartbeat timed out is removed after the others', async (t) => {
+t.test('a member whose heartbeat timed out is removed later, or not at all', async (t) => {
   await using broker = await startBroker({ ...OPTIONS, config: NO_RECONNECTION_TIME })
   const address = broker.bootstrapServers
   const names = ['late', 'queued', 'answered', 'committing', 'java']
@@ -127,7 +127,9 @@ t.test('a member whose heartbeat timed out is removed after the others', async (
   await until(async () => (await members()).length <= 3, 'the removals', PATIENCE_MS)
   await sleep(SILENCE_MS)
   t.same(await members(), ['late', 'new', 'queued'])
-  await until(async () => (await members()).length === 1, 'the later removals', PATIENCE_MS)
+  await until(async () => (await members()).length < 3, 'the later removal', PATIENCE_MS)
+  await sleep(SILENCE_MS)
+  t.same(await members(), ['late', 'new'])
 })
 
 t.test('under fast, librdkafka gets its assignment again after a lost response', async (t) => {
