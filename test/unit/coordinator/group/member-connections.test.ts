@@ -2,6 +2,7 @@ import { setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'
 import { t } from '#tap'
 import { ErrorCode } from '../../../../src/protocol/errors.ts'
+import { assertMatch } from '../../../support/assert-match.ts'
 import { settle } from '../tracked-request.ts'
 import { TestConsumerGroups } from './consumer/consumer-fixture.ts'
 import { type Member, memberOf, TestGroups } from './group-fixture.ts'
@@ -101,7 +102,7 @@ t.test('without removals, a member with an unanswered heartbeat causes the warni
   Object.assign(groups.peer!, { abandonedHeartbeat: { waitedMs: 50, isQueued: false } })
   close()
   await joinAndPass(groups, 2000)
-  t.match(groups.warnings, [/its client has disconnected/])
+  assertMatch(t, groups.warnings, [/its client has disconnected/])
 })
 
 t.test('a member that disconnects during a join gets time to reconnect', async (t) => {
