@@ -9,6 +9,7 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ConsumerGroupDescription;
 import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.consumer.SubscriptionPattern;
+import org.apache.kafka.common.GroupState;
 import org.apache.kafka.common.TopicPartition;
 
 /** Assignment scenarios for KIP-848 consumer groups. */
@@ -131,9 +132,13 @@ final class ConsumerGroups {
     private static Object staticMembers(Broker broker) throws Exception {
         String topic = broker.topic("topic", 4);
         String group = broker.named("group");
+        // The successor must start within the session, also on a loaded machine.
+        GroupAdmin.setGroupConfig(broker, group, "consumer.session.timeout.ms", "45000");
         Member first = new Member(broker, group, consumerWith("group.instance.id", "first")).subscribe(topic);
         Member second = new Member(broker, group, consumerWith("group.instance.id", "second")).subscribe(topic);
         Member.awaitAssignmentSizes(List.of(first, second), 2, 2);
+        // The profile fast removes a member that disconnects during a rebalance.
+        Broker.await("a stable group", () -> describe(broker, group).groupState() == GroupState.STABLE);
         Set<TopicPartition> previous = Set.copyOf(first.assigned);
         int changes = second.changes;
         first.close();
