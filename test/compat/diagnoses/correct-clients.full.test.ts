@@ -203,8 +203,9 @@ async function inspectUntil(condition: (group: DiagnosedGroup) => boolean): Prom
   })
 }
 
-const caughtUp = () =>
+const caughtUp = (exceptGroupId?: string) =>
   inspectUntil(({ groupId, partitions }) => {
+    if (groupId === exceptGroupId) return true
     const input = partitions.filter(({ topic }) => topic === INPUTS[groupId as keyof typeof INPUTS])
     return (
       input.length > 0 && input.every(({ lag, highWatermark }) => lag === 0 || highWatermark === 0)
@@ -263,7 +264,8 @@ const SITUATIONS: Record<string, () => Promise<unknown>> = {
     possible.add('repeated-joins')
     await leader.stop()
     await producer.sendBatch(inputs(20))
-    await caughtUp()
+    // @platformatic/kafka 2.20 does not look for another coordinator while its own is stopped.
+    await caughtUp('platformatic')
     await leader.start()
     await producer.sendBatch(inputs(2))
   },
