@@ -317,14 +317,20 @@ export class BrokerContent {
 
   /** A clone is the initial state, so the earlier seeds are loaded again after it if they are in its way. */
   async #addClone(seed: ClonedSeed): Promise<readonly string[]> {
-    const { addClone, findConflict } = await import('../contents/load-clone.ts')
+    const { addClone, findConflict, hasClientTransaction } = await import(
+      '../contents/load-clone.ts'
+    )
     const { running, topics } = this.options
     const target = this.#target()
     const earlier = await this.#onlySeeds()
     const mayReplace =
       earlier !== undefined &&
       !Object.keys(seed.topics ?? {}).some((name) => this.#baseline.clonedTopics.has(name))
-    if (!mayReplace || (await findConflict(target, seed)) === undefined) {
+    const replaces =
+      mayReplace &&
+      (await findConflict(target, seed)) !== undefined &&
+      !(await hasClientTransaction(target.running))
+    if (!replaces) {
       return this.#add(seed, async () => {
         await loadWhole(target, [seed], () => addClone(target, seed))
         return []

@@ -1,7 +1,9 @@
 // Decides which parts of a clone a broker needs and can take, and installs them.
 
 import { ConfigResourceType } from '../../../metadata/config/resource.ts'
+import { requireResponses } from '../../admin/inspect/coordinators.ts'
 import { groupIds } from '../../admin/inspect/groups.ts'
+import { OPEN_STATES, transactionListing } from '../../admin/inspect/transactions.ts'
 import type { LocalBrokers } from '../../diagnostics/local-broker.ts'
 import { missingVersions, registerCopies } from '../../record-io/schemas/schema-copy.ts'
 import type { SchemaRegistry } from '../../schema-registry/registry.ts'
@@ -12,6 +14,7 @@ import { DeclaredState } from '../seed/declared-state.ts'
 import { type ClonedSeed, locateIn } from '../seed/loaded-seed.ts'
 import { SeedRecord } from '../seed/seed-record.ts'
 import { hasHadRecords, openHistory, SeedTracker } from '../seed/seed-tracker.ts'
+import { SEED_TRANSACTIONAL_ID } from '../seed/seed-transactions.ts'
 import { activeGroups } from './group-state.ts'
 import { type InstallTarget, install } from './install.ts'
 
@@ -104,6 +107,14 @@ export async function findConflict(
     if (error instanceof TypeError) return error.message
     throw error
   }
+}
+
+/** Tests whether a client has an open transaction. A capture omits its records, and a replacement would abort it. */
+export async function hasClientTransaction(running: LocalBrokers): Promise<boolean> {
+  return requireResponses(await transactionListing(running)).some(
+    ({ state, transactionalId }) =>
+      OPEN_STATES.has(state) && !transactionalId.startsWith(SEED_TRANSACTIONAL_ID),
+  )
 }
 
 async function load(

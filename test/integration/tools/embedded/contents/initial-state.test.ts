@@ -108,6 +108,23 @@ t.test("a clone never replaces a client's records, also after a later seed", asy
   t.strictSame(await valuesOf(broker, 'shop.orders'), ['mine'])
 })
 
+t.test("a clone replaces a seed's open transaction, but not a client's", async (t) => {
+  const records = [{ value: 'seeded', transaction: 'open' as const }]
+  const seed = { topics: { 'shop.orders': { records }, other: {} } }
+  const broker = await start(t, { seed, schemaRegistry: false })
+  const producer = producerOf(clientOf(broker.bootstrapServers), { transactionalId: 'id' })
+  await producer.connect()
+  const transaction = await producer.transaction()
+  await transaction.send({ topic: 'other', messages: [{ value: 'mine' }] })
+  await t.rejects(broker.seed(CLONE), /has had other records/)
+  await transaction.commit()
+  await producer.disconnect()
+  await broker.waitForMessages('other', 1)
+  t.strictSame(await valuesOf(broker, 'other'), ['mine'])
+  await broker.reset()
+  await t.resolves(broker.seed(CLONE))
+})
+
 t.test("a later seed adds records, but keeps the clone's clean-up", async (t) => {
   expectWarning(t, /^The clone keeps its own configs of shop\.orders\./)
   const broker = await start(t, { seed: CLONE, clock: 'virtual' })
