@@ -33,16 +33,22 @@ export async function writeRecords(running: LocalBrokers, { topics }: Image): Pr
   const copies = topics.flatMap(({ name, partitions }) =>
     partitions.map((each) => ({ ...each, topic: name })),
   )
-  for (const copy of copies) await append(running, copy)
-  await Promise.all(copies.map((copy) => commit(running, copy)))
+  const restarted = new Set<PartitionCopy>()
+  for (const copy of copies) {
+    if (await append(running, copy)) restarted.add(copy)
+  }
+  await Promise.all(copies.map((copy) => commit(running, copy, restarted.has(copy))))
   const trimmed = copies.filter(({ logStartOffset }) => logStartOffset > 0)
   if (trimmed.length === 0) return
   for (const copy of trimmed) trimFollowers(running, copy)
   await Promise.all(running.each.map(({ logs }) => logs.checkpointStartOffsets()))
 }
 
-/** Records keep their offsets and timestamps, and get the new leader epoch. */
-async function append(running: LocalBrokers, copy: PartitionCopy): Promise<void> {
+/**
+ * Records keep their offsets and timestamps, and get the new leader epoch.
+ * @returns whether the log has instead restarted at the end offset of an empty copy
+ */
+async function append(running: LocalBrokers, copy: PartitionCopy): Promise<boolean> {
   const partition = running.partition(copy.topic, copy.partition)
   const { log } = partition
   let isEmpty = true
@@ -58,10 +64,11 @@ async function append(running: LocalBrokers, copy: PartitionCopy): Promise<void>
       await completed((done) => partition.appendWithOffsets(run, done))
     }
   }
-  if (isEmpty && copy.endOffset > log.logEndOffset) {
-    await completed((done) => log.truncateFullyAndStartAt(copy.endOffset, done))
-    log.updateHighWatermark(copy.endOffset)
-  }
+  if (!isEmpty || copy.endOffset <= log.logEndOffset) return false
+  await completed((done) => log.truncateFullyAndStartAt(copy.endOffset, done))
+  log.updateHighWatermark(copy.endOffset)
+  partition.notifyProgress()
+  return true
 }
 
 function shiftProducerId(batches: Buffer, at: number): void {
@@ -84,7 +91,11 @@ function runsForOneSegment(batches: Buffer): Buffer[] {
 }
 
 /** The log start offset cannot advance into the appended records before they are committed. */
-async function commit(running: LocalBrokers, copy: PartitionCopy): Promise<void> {
+async function commit(
+  running: LocalBrokers,
+  copy: PartitionCopy,
+  isRestarted: boolean,
+): Promise<void> {
   const partition = running.partition(copy.topic, copy.partition)
   const { log } = partition
   const { replicas } = running.each.find(
@@ -92,7 +103,13 @@ async function commit(running: LocalBrokers, copy: PartitionCopy): Promise<void>
   )!
   // Ignore a timeout, so that a cluster that a test has left broken can still be reset.
   await new Promise((resolve) => {
-    replicas.whenCommitted(partition, log.logEndOffset, REPLICATION_TIMEOUT_MS, resolve)
+    if (isRestarted) {
+      // The high watermark has moved without the followers, and one of them could become leader at offset 0.
+      const isFollowed = (): boolean => partition.leadership.lowWatermark >= copy.endOffset
+      replicas.whenReached(partition, isFollowed, REPLICATION_TIMEOUT_MS, resolve)
+    } else {
+      replicas.whenCommitted(partition, log.logEndOffset, REPLICATION_TIMEOUT_MS, resolve)
+    }
   })
   if (copy.logStartOffset > log.logStartOffset) log.advanceLogStartOffset(copy.logStartOffset)
 }

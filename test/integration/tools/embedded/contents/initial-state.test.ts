@@ -217,6 +217,17 @@ t.test('replication factors are kept, as far as there are brokers', async (t) =>
   t.strictSame(factors(cluster), [3, 3, 3], 'a single broker has no choice')
 })
 
+t.test('every replica has the offset of an empty partition when a restore returns', async (t) => {
+  const source = await start(t, { seed: { topics: { a: { partitions: 1 } } } })
+  await source.topic('a').produce('deleted')
+  await source.reset({ keepTopics: true })
+  const snapshot = await source.snapshot()
+  await using cluster = await startCluster({ brokers: 3 })
+  await cluster.restore(snapshot)
+  const ends = [0, 1, 2].map((id) => cluster.logOf(id, 'a', 0)?.logEndOffset)
+  t.strictSame(ends, [1, 1, 1])
+})
+
 t.test("a broker's stricter defaults delete no restored record", async (t) => {
   const source = await start(t, { config: { 'log.retention.ms': '-1' } })
   for (const value of ['a', 'b'])
