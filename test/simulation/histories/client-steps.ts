@@ -1,6 +1,6 @@
 // The steps of producers and groups.
 
-import { endTransactions, GROUPS, PARTITIONS, readable, setCommit } from './contents.ts'
+import { endTransactions, entriesOf, GROUPS, PARTITIONS, readable, setCommit } from './contents.ts'
 import { DAY_MS, type Generator } from './generator.ts'
 import { isFenced, PRODUCER_KINDS, Producer } from './producer.ts'
 import type { Site } from './site.ts'
@@ -11,7 +11,12 @@ async function startProducer(site: Site, g: Generator): Promise<Producer> {
   const producer = new Producer(site.client, `${kind}-${g.between(1, 2)}`, kind)
   site.log(`start the producer ${producer.name}`)
   await producer.init()
-  endTransactions(site.model.change(), 'aborted', producer.name)
+  const { model } = site
+  const aborts = entriesOf(model.contents).some(
+    ({ state, owner }) => state === 'open' && owner === producer.name,
+  )
+  if (aborts) endTransactions(model.change(), 'aborted', producer.name)
+  else model.touch()
   site.producers.set(producer.name, producer)
   return producer
 }

@@ -18,9 +18,10 @@ const EVENTS = [
 
 /**
  * Clone replicas, offsets in a removed load, a restore's undo, a load's transaction, the start offsets of followers,
- * a repeated commit, equal clones, and a producer that expires by the broker's clock.
+ * a repeated commit, equal clones, a producer that expires by the broker's clock, a producer's start between two
+ * resets, the followers of an empty partition, and a clone during a transaction.
  */
-const FORMER_FAILURES = [32, 69, 87, 159, 266, 778, 77623, 77670, 77861]
+const FORMER_FAILURES = [32, 69, 87, 159, 266, 778, 77623, 77670, 77861, 88148, 88285, 88529]
 
 const { source, ranges } = selectSeeds({
   name: 'histories',
