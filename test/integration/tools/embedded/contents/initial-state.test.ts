@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { expectWarning, type Test, t } from '#tap'
 import { type RunningBroker, startBroker, startCluster } from '../../../../../src/index.ts'
 import { parseCommandLine } from '../../../../../src/tools/cli/program.ts'
+import type { EmbeddedCluster } from '../../../../../src/tools/embedded/embedded-cluster.ts'
 import { RemoteSchemas } from '../../../../../src/tools/schema-registry/remote-schemas.ts'
 import { assertMatch } from '../../../../support/assert-match.ts'
 import { clientOf, producerOf } from '../../../../support/clients/kafkajs.ts'
@@ -224,7 +225,7 @@ t.test('every replica has the offset of an empty partition when a restore return
   const snapshot = await source.snapshot()
   await using cluster = await startCluster({ brokers: 3 })
   await cluster.restore(snapshot)
-  const ends = [0, 1, 2].map((id) => cluster.logOf(id, 'a', 0)?.logEndOffset)
+  const ends = [0, 1, 2].map((id) => (cluster as EmbeddedCluster).logOf(id, 'a', 0)?.logEndOffset)
   t.strictSame(ends, [1, 1, 1])
 })
 
