@@ -5,11 +5,11 @@ import { NetworkError } from '../../env/net/network.ts'
 import type { Clock, Timer } from '../../env/time/clock.ts'
 import { ErrorCode, errorName, KafkaError } from '../../protocol/errors.ts'
 import { FetchRequest, FetchResponse } from '../../protocol/schema/fetch.ts'
-import { ListOffsetsRequest, ListOffsetsResponse } from '../../protocol/schema/list-offsets.ts'
 import { INITIAL_EPOCH } from '../fetch/fetch-session.ts'
 import type { Partition } from '../partition.ts'
 import { FetcherSession, type SessionRequest } from './fetcher-session.ts'
 import { FollowedPartition, type LeaderResponse } from './followed-partition.ts'
+import { LeaderOffsetLookup } from './leader-offset-lookup.ts'
 import type { ReplicationQuota } from './replication-quota.ts'
 import type { TruncationGuard } from './truncation-guard.ts'
 
@@ -41,9 +41,6 @@ export interface ReplicaFetcherOptions {
   readonly leader: () => SocketTransport
 }
 
-const LATEST = -1n
-const EARLIEST = -2n
-
 /** Errors that are expected until both brokers have the same metadata. */
 const TRANSIENT_ERRORS: ReadonlySet<ErrorCode> = new Set([
   ErrorCode.FENCED_LEADER_EPOCH,
@@ -61,11 +58,13 @@ export class ReplicaFetcher {
   /** Timers of the partitions that are delayed by an error or by throttling. */
   readonly #retries = new Map<string, Timer>()
   readonly #session = new FetcherSession()
+  readonly #lookup: LeaderOffsetLookup
   #isRunning = false
   #wake: () => void = () => {}
 
   constructor(options: ReplicaFetcherOptions) {
     this.#options = options
+    this.#lookup = new LeaderOffsetLookup(options)
   }
 
   /** Starts fetching a partition. A new leader epoch resets its state. */
@@ -199,25 +198,8 @@ export class ReplicaFetcher {
 
   /** Handles OFFSET_OUT_OF_RANGE by looking up the leader's log start and end offsets. */
   async #reset(followed: FollowedPartition): Promise<void> {
-    const endOffset = await this.#listOffset(followed, LATEST)
-    const startOffset = await this.#listOffset(followed, EARLIEST)
-    if (followed.isCurrent) await followed.reset({ startOffset, endOffset })
-  }
-
-  async #listOffset(followed: FollowedPartition, timestamp: bigint): Promise<number> {
-    const { topic: name, partition: partitionIndex } = followed.partition
-    const lookup = { partitionIndex, currentLeaderEpoch: followed.leaderEpoch, timestamp }
-    const { nodeId, config, leader } = this.#options
-    const response = await leader().send(
-      ListOffsetsRequest,
-      ListOffsetsResponse,
-      LATEST_VERSION,
-      { replicaId: nodeId, isolationLevel: 0, topics: [{ name, partitions: [lookup] }] },
-      config.timeoutMs,
-    )
-    const found = response.topics[0]!.partitions[0]!
-    if (found.errorCode !== ErrorCode.NONE) throw new KafkaError(found.errorCode as ErrorCode)
-    return found.offset
+    const offsets = await this.#lookup.offsetsOf(followed)
+    if (followed.isCurrent) await followed.reset(offsets)
   }
 
   #onPartitionError(key: string, followed: FollowedPartition, error: unknown): void {
