@@ -35,8 +35,12 @@ export async function writeRecords(running: LocalBrokers, { topics }: Image): Pr
   )
   const restarted = new Set<PartitionCopy>()
   for (const copy of copies) {
-    if (await append(running, copy)) restarted.add(copy)
+    const hasBatches = await append(running, copy)
+    const { logEndOffset } = running.partition(copy.topic, copy.partition).log
+    if (!hasBatches && copy.endOffset > logEndOffset) restarted.add(copy)
   }
+  // Concurrent restarts share their writes of the checkpoint files, which list every log.
+  await Promise.all([...restarted].map((copy) => restartAtEnd(running, copy)))
   await Promise.all(copies.map((copy) => commit(running, copy, restarted.has(copy))))
   const trimmed = copies.filter(({ logStartOffset }) => logStartOffset > 0)
   if (trimmed.length === 0) return
@@ -46,14 +50,13 @@ export async function writeRecords(running: LocalBrokers, { topics }: Image): Pr
 
 /**
  * Records keep their offsets and timestamps, and get the new leader epoch.
- * @returns whether the log has instead restarted at the end offset of an empty copy
+ * @returns whether the copy has any batches
  */
 async function append(running: LocalBrokers, copy: PartitionCopy): Promise<boolean> {
   const partition = running.partition(copy.topic, copy.partition)
-  const { log } = partition
-  let isEmpty = true
+  let hasBatches = false
   for await (const slice of copy.slices) {
-    isEmpty = false
+    hasBatches = true
     // The log takes over the buffers that it receives.
     const batches = Buffer.from(slice)
     for (const at of batchesOf(batches)) {
@@ -64,11 +67,15 @@ async function append(running: LocalBrokers, copy: PartitionCopy): Promise<boole
       await completed((done) => partition.appendWithOffsets(run, done))
     }
   }
-  if (!isEmpty || copy.endOffset <= log.logEndOffset) return false
+  return hasBatches
+}
+
+async function restartAtEnd(running: LocalBrokers, copy: PartitionCopy): Promise<void> {
+  const partition = running.partition(copy.topic, copy.partition)
+  const { log } = partition
   await completed((done) => log.truncateFullyAndStartAt(copy.endOffset, done))
   log.updateHighWatermark(copy.endOffset)
   partition.notifyProgress()
-  return true
 }
 
 function shiftProducerId(batches: Buffer, at: number): void {

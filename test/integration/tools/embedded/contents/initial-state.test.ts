@@ -2,6 +2,7 @@
 import { rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expectWarning, type Test, t } from '#tap'
+import { DEFAULT_MAX_IN_FLIGHT } from '../../../../../src/client/socket-transport.ts'
 import { type RunningBroker, startBroker, startCluster } from '../../../../../src/index.ts'
 import { parseCommandLine } from '../../../../../src/tools/cli/program.ts'
 import type { EmbeddedCluster } from '../../../../../src/tools/embedded/embedded-cluster.ts'
@@ -227,6 +228,26 @@ t.test('every replica has the offset of an empty partition when a restore return
   await cluster.restore(snapshot)
   const ends = [0, 1, 2].map((id) => (cluster as EmbeddedCluster).logOf(id, 'a', 0)?.logEndOffset)
   t.strictSame(ends, [1, 1, 1])
+})
+
+t.test('every replica has the offsets of many empty partitions', async (t) => {
+  // More than the requests that one connection allows in flight.
+  const partitions = Array.from({ length: 3 * DEFAULT_MAX_IN_FLIGHT }, (_, partition) => partition)
+  const source = await start(t, { seed: { topics: { a: { partitions: partitions.length } } } })
+  for (const partition of partitions) await source.topic('a').produce({ partition, value: 'x' })
+  await source.topic('a').produce({ partition: 7, value: 'x' })
+  await source.reset({ keepTopics: true })
+  const snapshot = await source.snapshot()
+  await using cluster = await startCluster({ brokers: 2 })
+  await cluster.restore(snapshot)
+  const expected = partitions.map((partition) => (partition === 7 ? 2 : 1))
+  for (const id of [0, 1]) {
+    const logs = partitions.map((each) => (cluster as EmbeddedCluster).logOf(id, 'a', each))
+    t.strictSame(
+      logs.map((log) => log?.logEndOffset),
+      expected,
+    )
+  }
 })
 
 t.test("a broker's stricter defaults delete no restored record", async (t) => {
