@@ -5,10 +5,10 @@ import { availableParallelism } from 'node:os'
 import { Worker } from 'node:worker_threads'
 import { type Test, t } from '#tap'
 import { selectSeeds } from '../../support/seed-ranges.ts'
-import { ADMIN_EVENTS, addCounts } from '../cluster/counters.ts'
+import { ADMIN_EVENTS, addCounts, canOccur } from '../cluster/counters.ts'
 import { FIRST_CAREFUL_SEED } from '../cluster/operator/careful-simulation.ts'
 import { FIRST_OPERATOR_SEED } from '../cluster/operator/operator-simulation.ts'
-import { FIRST_BUSY_SEED, FIRST_FAST_SEED } from '../cluster/scenario.ts'
+import { FIRST_BUSY_SEED, FIRST_FAST_SEED, scenarioOf } from '../cluster/scenario.ts'
 import type { SeedResult } from './cluster-seeds.ts'
 
 const { source, ranges } = selectSeeds({
@@ -55,9 +55,13 @@ async function simulateRange(t: Test, from: number, to: number): Promise<void> {
   // In the small sample of one date, an event can be rare by chance.
   if (source === 'date') return
   const hasAdmin = from >= FIRST_BUSY_SEED
+  const isFast = from >= FIRST_FAST_SEED && from < FIRST_OPERATOR_SEED
+  const seeds = Array.from({ length: done }, (_, index) => from + index)
   for (const [name, count] of Object.entries(totals)) {
     // Only the seeds with an administrator have its events, and the other seeds cover the rest.
     if (ADMIN_EVENTS.includes(name) !== hasAdmin) continue
+    // The seeds of the profile fast have only some of the workloads.
+    if (isFast && !seeds.some((seed) => canOccur(name, scenarioOf(seed)))) continue
     t.ok(count >= Math.floor(done / 10), `at least once in 10 runs: ${name}`)
   }
 }
