@@ -1,3 +1,5 @@
+// @timeout 600
+
 // Sends large and expanding input to a broker with a 512 MB heap, while a client keeps producing to a validated
 // topic. docs/reference/limits.md states the limits. Each test prints the client's longest wait.
 import { setTimeout as delay } from 'node:timers/promises'

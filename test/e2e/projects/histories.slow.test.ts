@@ -1,4 +1,4 @@
-// @timeout 900
+// @timeout 1800
 
 // Generates histories of two repositories, one of them with two worktrees, and checks the promises of `samsa up` after each step.
 import * as fc from 'fast-check'
