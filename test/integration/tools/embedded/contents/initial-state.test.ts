@@ -10,6 +10,7 @@ import { RemoteSchemas } from '../../../../../src/tools/schema-registry/remote-s
 import { assertMatch } from '../../../../support/assert-match.ts'
 import { clientOf, producerOf } from '../../../../support/clients/kafkajs.ts'
 import { temporaryDirectory } from '../../../../support/teardown.ts'
+import { warningLog } from '../../../../support/warning-log.ts'
 
 const CLONE = 'test/golden/clone-v1'
 const USER = { type: 'record', name: 'User', fields: [{ name: 'name', type: 'string' }] }
@@ -238,8 +239,10 @@ t.test('every replica has the offsets of many empty partitions', async (t) => {
   await source.topic('a').produce({ partition: 7, value: 'x' })
   await source.reset({ keepTopics: true })
   const snapshot = await source.snapshot()
-  await using cluster = await startCluster({ brokers: 2 })
+  const { logger, warnings } = warningLog()
+  await using cluster = await startCluster({ brokers: 2, logger })
   await cluster.restore(snapshot)
+  t.notOk(warnings.includes('Failed to replicate partition'), 'no lookup fails')
   const expected = partitions.map((partition) => (partition === 7 ? 2 : 1))
   for (const id of [0, 1]) {
     const logs = partitions.map((each) => (cluster as EmbeddedCluster).logOf(id, 'a', each))
